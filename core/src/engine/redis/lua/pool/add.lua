@@ -24,7 +24,9 @@ end
 
 local function key_limit(spec)
   if spec.routing == SHARED then return <KeyLimit.None> end
-  if header.format == FORMAT and account('<Key.KEY_LIMIT>' .. spec.key .. '<Key.SEPARATOR>' .. spec.tenant).bounds then return <KeyLimit.OfTenant> end
+  if header.format == FORMAT and account('<Key.KEY_LIMIT>' .. spec.key .. '<Key.SEPARATOR>' .. spec.tenant).bounds then
+    return <KeyLimit.OfTenant>
+  end
   return account('<Key.KEY_LIMIT>' .. spec.key).bounds and <KeyLimit.Shared> or <KeyLimit.None>
 end
 

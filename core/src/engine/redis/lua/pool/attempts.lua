@@ -17,7 +17,10 @@ function machine.record_failure(task, error)
   put_part(task, '<Part.FAILURES>', stored and fields(pcall(append_failure, stored, failure)) or '\0\0\0\1' .. failure)
   local place = not error and get('<Key.PLACE>' .. task.worker)
   if error then put_part(task, '<Part.ERROR>', error) end
-  if place then put_part(task, pack('<Layout.PLACE_PART>', '<Part.PLACE>', task.starts % <MAX_ATTEMPTS_KEPT>), pack('<Layout.U32>', task.starts) .. place) end
+  if place then
+    put_part(task, pack('<Layout.PLACE_PART>', '<Part.PLACE>', task.starts % <MAX_ATTEMPTS_KEPT>),
+      pack('<Layout.U32>', task.starts) .. place)
+  end
   machine.tally(task.spec.kind, error and <Tally.failed_total> or <Tally.crashed_total>, 1)
 end
 

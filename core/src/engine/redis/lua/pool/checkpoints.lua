@@ -23,7 +23,8 @@ function machine.checkpoint(task, title)
   if task.has_parts == 0 then return end
   local parts = parts_of(task)
   prefetch({ parts .. '<Part.CHECKPOINT>' .. title, parts .. '<Part.STEP>' .. title, parts .. '<Part.SUMMARY>' })
-  local found, value = new_checkpoint(record('<Checkpoint>', get(parts .. '<Part.CHECKPOINT>' .. title))), get(parts .. '<Part.STEP>' .. title)
+  local found, value = new_checkpoint(record('<Checkpoint>', get(parts .. '<Part.CHECKPOINT>' .. title))),
+    get(parts .. '<Part.STEP>' .. title)
   found = found or value and new_checkpoint(ONCE, SUCCEEDED, 0, 0, 0, 0, 0, FAILED, '', '', '')
   if found then found.value = found.state == SUCCEEDED and value or '' end
   return found
@@ -103,7 +104,9 @@ commands[<Command.Signal>] = function(command)
   local old, summary = machine.checkpoint(task, title), machine.summary(task)
   local new = new_signal(old and old.due or 0, value)
   if old and (not may_become(old, new) or old.due <= now) then return machine.stored_reply(old) end
-  if summary.count + (old and 0 or 1) > <MAX_CHECKPOINTS> or summary.bytes + #value > <MAX_BYTES> then return '<Reply.Limited>' .. blob('') end
+  if summary.count + (old and 0 or 1) > <MAX_CHECKPOINTS> or summary.bytes + #value > <MAX_BYTES> then
+    return '<Reply.Limited>' .. blob('')
+  end
   if not upgrade(<QUIET>) then return OLD_RELEASE end
   reply = note(token, task)
   machine.put_checkpoint(task, title, new)

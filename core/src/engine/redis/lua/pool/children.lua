@@ -1,6 +1,7 @@
 -- The twin of model/pool/machine/children.rs.
 
-local PENDING, SUCCEEDED, HAS_FAILED, WAS_CANCELLED = <CheckpointState.Pending>, <CheckpointState.Done>, <CheckpointState.Failed>, <CheckpointState.Cancelled>
+local PENDING, SUCCEEDED, HAS_FAILED, WAS_CANCELLED =
+  <CheckpointState.Pending>, <CheckpointState.Done>, <CheckpointState.Failed>, <CheckpointState.Cancelled>
 
 local function take_outcome(checkpoint, child)
   if child.state == DONE then

@@ -94,7 +94,9 @@ local function give_way(class, kind, tenant, limits)
   end
   touched = others
   machine.wake_for(class)
-  for _, limit in ipairs({ '<Key.TENANT_LIMIT>' .. tenant, '<Key.KIND_LIMIT>' .. kind }) do reserved[limit] = reserved[limit] or limits[limit] end
+  for _, limit in ipairs({ '<Key.TENANT_LIMIT>' .. tenant, '<Key.KIND_LIMIT>' .. kind }) do
+    reserved[limit] = reserved[limit] or limits[limit]
+  end
 end
 
 local function start(task, worker)

@@ -48,8 +48,11 @@ end
 machine.tally = tally
 
 -- The fields of a tally that count the tasks in a state (the first for all others), and those that count entries into it.
-local IN_STATE = { [RUNNING] = <Tally.running>, [OPEN] = <Tally.running>, [DONE] = <Tally.done>, [DELAYED] = <Tally.delayed>, [RETRYING] = <Tally.retrying>, [PARKED] = <Tally.parked>, [DEAD] = <Tally.dead>, [CANCELLED] = <Tally.cancelled> }
-local INTO_STATE, ENQUEUED = { [RUNNING] = <Tally.started_total>, [DONE] = <Tally.done_total>, [DEAD] = <Tally.dead_total> }, <Tally.enqueued_total>
+local IN_STATE = { [RUNNING] = <Tally.running>, [OPEN] = <Tally.running>, [DONE] = <Tally.done>,
+  [DELAYED] = <Tally.delayed>, [RETRYING] = <Tally.retrying>, [PARKED] = <Tally.parked>, [DEAD] = <Tally.dead>,
+  [CANCELLED] = <Tally.cancelled> }
+local INTO_STATE, ENQUEUED =
+  { [RUNNING] = <Tally.started_total>, [DONE] = <Tally.done_total>, [DEAD] = <Tally.dead_total> }, <Tally.enqueued_total>
 
 local function count_state(task, state, change)
   local spec = task.spec

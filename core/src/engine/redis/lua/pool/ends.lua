@@ -42,7 +42,8 @@ function machine.cast_shadow(task)
 end
 
 function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
-  local REQUEUE, UNSTARTED, SUCCEEDED, DISCARD, GIVE_UP, LEFT_OPEN, WAIT, AGAIN = <Ending.Requeue>, <Ending.Unstarted>, <Ending.Done>, <Ending.Discard>, <Ending.GiveUp>, <Ending.Open>, <Ending.Wait>, <Ending.Again>
+  local REQUEUE, UNSTARTED, SUCCEEDED, DISCARD, GIVE_UP, LEFT_OPEN, WAIT, AGAIN = <Ending.Requeue>, <Ending.Unstarted>,
+    <Ending.Done>, <Ending.Discard>, <Ending.GiveUp>, <Ending.Open>, <Ending.Wait>, <Ending.Again>
   local task = claimed(id, fence, state)
   if not task then return FENCED end
   if is_shadow(task) then return machine.requeue(task, 0) or OK end

@@ -5,7 +5,8 @@ local function unblock(task, due)
 end
 
 local function link(before, task, position)
-  insert('<Key.FOLLOWERS>' .. name(before.id) .. pack('<Layout.FOLLOWER>', task.spec.batch == ENDS_BATCH and 0 or 1, position, task.order) .. task.id)
+  insert('<Key.FOLLOWERS>' .. name(before.id)
+    .. pack('<Layout.FOLLOWER>', task.spec.batch == ENDS_BATCH and 0 or 1, position, task.order) .. task.id)
   task.pending, before.has_followers = task.pending + 1, 1
   save(before)
 end
@@ -16,7 +17,9 @@ local function copy_result(before, task, position)
   if holders == 0 then
     local result = get('<Key.BODY>' .. before.id) or ''
     if result == '' and before.discards == 1 then return end
-    if #result < <MIN_SHARED_RESULT_BYTES> or task.spec.batch == ENDS_BATCH or not upgrade(DAY) then return put_part(task, '<Part.INPUT>' .. number(position), result) end
+    if #result < <MIN_SHARED_RESULT_BYTES> or task.spec.batch == ENDS_BATCH or not upgrade(DAY) then
+      return put_part(task, '<Part.INPUT>' .. number(position), result)
+    end
     put(shared, result)
   end
   put(shared .. '\0', number(holders + 1))

@@ -3,7 +3,9 @@ local function next_history(stored)
   local here = tonumber(server_run)
   if not stored or #stored < <Size.HISTORY_START> then return pack('<Layout.HISTORY_START>', here, now, 1) end
   local run, generation, count = read('<Layout.HISTORY_START>', stored)
-  if here == run or here == 0 then return pack('<Layout.HISTORY>', run, generation, count + 1, sub(stored, <Offset.BEHIND_HISTORY_START>)) end
+  if here == run or here == 0 then
+    return pack('<Layout.HISTORY>', run, generation, count + 1, sub(stored, <Offset.BEHIND_HISTORY_START>))
+  end
   -- Seven earlier generations are kept.
   return pack('<Layout.HISTORY>', here, max(now, generation + 1), 1, sub(stored, <Offset.BEHIND_U64>, <Size.HISTORY_WITHOUT_OLDEST>))
 end

@@ -81,11 +81,14 @@ local extension_before = encode_extension()
 -- To open a pool is no write.
 local is_write = ARGV[4] or byte(ARGV[3]) ~= <Command.Open>
 local due, refusal = header.due, nil
-if stored and not is_readable() then refusal = pack('<Layout.TAG_AND_BYTE>', <Reply.Unreadable>, (byte(stored) or 0) > FORMAT and byte(stored) or 0) end
+if stored and not is_readable() then
+  refusal = pack('<Layout.TAG_AND_BYTE>', <Reply.Unreadable>, (byte(stored) or 0) > FORMAT and byte(stored) or 0)
+end
 if is_write and header.format == BASE_FORMAT and get('<History.KEY>') ~= get('<History.COPY>') then commands[<Command.OldWrite>]() end
 for at = 3, #ARGV do
   local kind = byte(ARGV[at])
-  local is_closed = kind ~= <Command.Open> and (header.format == 0 or (header.migrating == 1 and kind ~= <Command.Import> and kind ~= <Command.Migrated>))
+  local is_closed = kind ~= <Command.Open>
+    and (header.format == 0 or (header.migrating == 1 and kind ~= <Command.Import> and kind ~= <Command.Migrated>))
   replies[at - 2] = refusal or is_closed and '<Reply.Closed>' or commands[kind](ARGV[at])
 end
 if not is_readable() then return replies end

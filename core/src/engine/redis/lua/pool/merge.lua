@@ -51,7 +51,8 @@ local function state_of(serial)
 end
 
 local function save_state(serial, state)
-  put_listed(merged_key(serial, '<MergedKey.STATE>'), pack('<Merged>', state.workers, state.is_filled and 1 or 0, #state.cursor, state.cursor), UNREAD)
+  put_listed(merged_key(serial, '<MergedKey.STATE>'),
+    pack('<Merged>', state.workers, state.is_filled and 1 or 0, #state.cursor, state.cursor), UNREAD)
 end
 
 local function take_seat(worker, profile)

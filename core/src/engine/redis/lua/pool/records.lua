@@ -12,7 +12,8 @@ local SHARED, ORDERED, KEYED, RESIDENT = <Routing.Shared>, <Routing.Ordered>, <R
 local NO_NAME, FOR_TIME, REFUSE = <Hold.None>, <Hold.Time>, <OnTaken.Refuse>
 local NO_BATCH, ENDS_BATCH, IN_BATCH = <InBatch.No>, <InBatch.Last>, <InBatch.Member>
 local SUSPECTS, RESIDENTS, MERGED = <SUSPECTS>, <Mode.RESIDENT>, <Mode.MERGED>
-local OK, FENCED, CONFLICT, NOT_FOUND, DAMAGED = '<Reply.Done>', '<Reply.Fenced>', '<Reply.Conflict>', '<Reply.NotFound>', '<Reply.Unreadable>\0'
+local OK, FENCED, CONFLICT, NOT_FOUND, DAMAGED = '<Reply.Done>', '<Reply.Fenced>', '<Reply.Conflict>',
+  '<Reply.NotFound>', '<Reply.Unreadable>\0'
 
 -- The functions that more than one file calls.
 local machine = {}
@@ -110,7 +111,8 @@ end
 local function queue(class, tenant)
   local found = class.queues[tenant]
   if found then return found end
-  local key = class.prefix and class.prefix .. '<MergedKey.QUEUE>' .. tenant or pack('<Layout.QUEUE_KEY>', '<State.Ready>', class.key, #tenant, tenant)
+  local key = class.prefix and class.prefix .. '<MergedKey.QUEUE>' .. tenant
+    or pack('<Layout.QUEUE_KEY>', '<State.Ready>', class.key, #tenant, tenant)
   local size, turn, used, held = record('<Queue>', get(key))
   found = { key = key, class = class, tenant = tenant, size = size or 0, turn = turn, used = used, held = held, is_changed = false }
   class.queues[tenant], queues[#queues + 1] = found, found
@@ -186,7 +188,9 @@ end
 local function line_of(spec) return '<State.InLine>' .. name(spec.tenant) .. name(spec.key) end
 local function unique_of(spec) return '<Key.UNIQUE>' .. name(spec.tenant) .. spec.unique end
 local function resident_of(spec) return '<Key.RESIDENTS>' .. name(spec.key) .. spec.tenant end
-local function key_limit_of(task) return '<Key.KEY_LIMIT>' .. task.spec.key .. (task.for_key == <KeyLimit.OfTenant> and '<Key.SEPARATOR>' .. task.spec.tenant or '') end
+local function key_limit_of(task)
+  return '<Key.KEY_LIMIT>' .. task.spec.key .. (task.for_key == <KeyLimit.OfTenant> and '<Key.SEPARATOR>' .. task.spec.tenant or '')
+end
 local function parts_of(task) return '<Key.PARTS>' .. number(task.order) .. name(task.id) end
 
 -- The entry of a task in the index of its state, and the prefix of that entry. `ready` is its queue, if it is in one.

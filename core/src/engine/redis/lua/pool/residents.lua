@@ -68,7 +68,8 @@ commands[<Command.Receive>] = function(command)
   end
   local kept = is_first == 1 and get(parts_of(task) .. '<Part.KEPT>')
   kept = kept and '\0\0\0\1' .. blob(kept) or '\0\0\0\0'
-  return pack('<Layout.TAG_AND_BYTE>', <Reply.Received>, task.cancelled) .. encode_inbox(inbox) .. kept .. pack('<Layout.U32>', #messages) .. concat(messages)
+  return pack('<Layout.TAG_AND_BYTE>', <Reply.Received>, task.cancelled) .. encode_inbox(inbox)
+    .. kept .. pack('<Layout.U32>', #messages) .. concat(messages)
 end
 
 commands[<Command.Accept>] = function(command)

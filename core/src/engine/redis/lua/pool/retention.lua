@@ -14,7 +14,8 @@ local function decode_retention(stored)
 end
 
 function machine.stored_retention(task)
-  return decode_retention(get('<Key.OTHER_RETENTION>' .. name(task.group) .. task.spec.kind)) or decode_retention(get('<Key.OTHER_RETENTION>'))
+  return decode_retention(get('<Key.OTHER_RETENTION>' .. name(task.group) .. task.spec.kind))
+    or decode_retention(get('<Key.OTHER_RETENTION>'))
 end
 
 local function retention_of(task)
@@ -37,8 +38,8 @@ end
 
 local function shelf_of(task)
   local spec, group = task.spec, task.group
-  return pack('<Layout.SHELF_KEY>', '<Key.SHELF>', task.state == DEAD and 1 or 0, spec.has_own_id and 1 or 0, #group, group, #spec.kind, spec.kind,
-    #spec.tenant, spec.tenant)
+  return pack('<Layout.SHELF_KEY>', '<Key.SHELF>', task.state == DEAD and 1 or 0, spec.has_own_id and 1 or 0, #group, group,
+    #spec.kind, spec.kind, #spec.tenant, spec.tenant)
 end
 
 local function size_of(shelf)

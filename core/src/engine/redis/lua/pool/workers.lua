@@ -218,7 +218,8 @@ commands[<Command.Sync>] = function(command)
   machine.claim(worker, profile, session, room)
   if room.tasks > 0 and not synced.more then
     local load = floor((running + free - room.tasks) * 1000 / max(weight, 1))
-    session.idle, session.suspects = '<Key.IDLE>' .. name(session.group) .. pack('<Layout.IDLE_LOAD_AND_STAMP>', load, stamp()) .. worker, room.suspects
+    session.idle, session.suspects =
+      '<Key.IDLE>' .. name(session.group) .. pack('<Layout.IDLE_LOAD_AND_STAMP>', load, stamp()) .. worker, room.suspects
     insert(session.idle)
     save_session(worker, session)
   end

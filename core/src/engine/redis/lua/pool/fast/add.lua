@@ -49,7 +49,9 @@ end
 
 function plan()
   local ids, bodies, specs = read_adds()
-  if not ids or not load_header(unpack(call('HMGET', RECORDS, '<Key.HEADER>', '<Key.EXTENSION>', '<History.KEY>', '<History.COPY>'))) then return end
+  if not ids or not load_header(unpack(call('HMGET', RECORDS, '<Key.HEADER>', '<Key.EXTENSION>', '<History.KEY>', '<History.COPY>'))) then
+    return
+  end
   if exists('<Key.HEAD>', ids) or (header.has_aliases == 1 and exists('<Key.ALIAS>', ids)) then return end
   local by_spec, queues, replies = {}, {}, {}
   for at = 1, #ids do

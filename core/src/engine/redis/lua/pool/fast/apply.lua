@@ -5,7 +5,8 @@ local function count_tasks()
   local names, moves = {}, {}
   for _, shape in pairs(shapes) do
     for side = 1, shape.added + shape.claimed + shape.ended > 0 and 3 or 0 do
-      local name = side == 1 and '<Key.TALLY>' .. shape.kind or side == 2 and '<Key.KIND_LIMIT>' .. shape.kind or '<Key.TENANT_LIMIT>' .. shape.tenant
+      local name = side == 1 and '<Key.TALLY>' .. shape.kind or side == 2 and '<Key.KIND_LIMIT>' .. shape.kind
+        or '<Key.TENANT_LIMIT>' .. shape.tenant
       local move = moves[name]
       if not move then names[#names + 1] = name end
       moves[name] = move and {

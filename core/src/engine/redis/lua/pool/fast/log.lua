@@ -14,7 +14,10 @@ function plan()
     local key, line = pack('<Layout.PART_KEY>', '<Key.PARTS>', order, #id, id, part), pack('<Layout.BLOB>', #text, text)
     local stored = call('HMGET', RECORDS, '<Key.SESSION>' .. worker, key)
     local log = stored[2] or '\0\0\0\0'
-    if not stored[1] or #log < <Size.U32> or #log - <Size.U32> + #line > <LOG_BYTES> or string.find(log, line, <Offset.BEHIND_U32>, true) then return end
+    if not stored[1] or #log < <Size.U32> or #log - <Size.U32> + #line > <LOG_BYTES>
+      or string.find(log, line, <Offset.BEHIND_U32>, true) then
+      return
+    end
     set('<Key.HEAD>' .. id, start .. with_parts(rest, '\1'))
     set(key, log .. line)
     insert(key)

@@ -42,7 +42,9 @@ local function load_header(stored, extension, history, own_history)
 end
 
 -- The second part of a head, with this value of the flag `has_parts`.
-local function with_parts(rest, flag) return sub(rest, 1, <Size.HEAD_END_BEFORE_HAS_PARTS>) .. flag .. sub(rest, <Offset.HEAD_END_HAS_FOLLOWERS>) end
+local function with_parts(rest, flag)
+  return sub(rest, 1, <Size.HEAD_END_BEFORE_HAS_PARTS>) .. flag .. sub(rest, <Offset.HEAD_END_HAS_FOLLOWERS>)
+end
 
 -- The shape of the tasks whose heads end with these bytes, if they are plain.
 local function new_shape(rest)

@@ -22,12 +22,15 @@ local function plan_ends(command, at, count, worker)
     end
     local shape = shapes[plain] or new_shape(plain)
     if not shape or state ~= RUNNING or fence ~= claim or holder ~= worker or deadline + shape.discards > 0 then return end
-    if ending == <Ending.Discard> then rest = sub(rest, 1, <Size.HEAD_END_BEFORE_DISCARDS>) .. '\1' .. sub(rest, <Offset.HEAD_END_KEY_LIMIT>) end
+    if ending == <Ending.Discard> then
+      rest = sub(rest, 1, <Size.HEAD_END_BEFORE_DISCARDS>) .. '\1' .. sub(rest, <Offset.HEAD_END_KEY_LIMIT>)
+    end
     if ending == <Ending.Done> and #result > 0 then set('<Key.BODY>' .. id, result) else deletes[#deletes + 1] = '<Key.BODY>' .. id end
     local time = stamp()
     set(keys[index], pack(HEAD, DONE, time, order, since, fence, worker, 0, size, runs, failures, rest))
     insert(pack('<Layout.STATE_ENTRY>', DONE, time, id))
-    removes[#removes + 1], changes[index] = pack('<Layout.ENTRY>', prefix, fence, id), pack('<Layout.TAG_AND_NAME>', <Notice.Changed>, #id, id)
+    removes[#removes + 1], changes[index] = pack('<Layout.ENTRY>', prefix, fence, id),
+      pack('<Layout.TAG_AND_NAME>', <Notice.Changed>, #id, id)
     shape.ended = shape.ended + 1
   end
   header.done = header.done + count
@@ -36,7 +39,8 @@ end
 
 -- The ready queues that the worker serves, in the order of their classes. With many, a sync could run out of effort.
 local function served_queues(worker, group)
-  local entries, queues, keys = stored_range(pack('<Layout.GROUP_TURNS_PREFIX>', '<Key.TURNS>', #group + 1, '<Key.GROUP_LANE>', group), '17'), {}, {}
+  local entries, queues, keys =
+    stored_range(pack('<Layout.GROUP_TURNS_PREFIX>', '<Key.TURNS>', #group + 1, '<Key.GROUP_LANE>', group), '17'), {}, {}
   if entries[17] or stored_range('<Key.TURNS>\0\9<Key.WORKER_LANE>' .. worker, '1')[1] then return end
   if not entries[1] then return queues end
   local all, classes = {}, 0
@@ -140,8 +144,10 @@ end
 
 function plan()
   local command = ARGV[3]
-  local worker, serial, confirmed, _, _, recovers, free, suspects, _, running, weight, _, ends, at = read('<Sync>', command, <Offset.BEHIND_TAG>)
-  local stored = not ARGV[4] and recovers == 0 and call('HMGET', RECORDS, '<Key.HEADER>', '<Key.EXTENSION>', '<History.KEY>', '<History.COPY>', '<Key.SESSION>' .. worker)
+  local worker, serial, confirmed, _, _, recovers, free, suspects, _, running, weight, _, ends, at =
+    read('<Sync>', command, <Offset.BEHIND_TAG>)
+  local stored = not ARGV[4] and recovers == 0
+    and call('HMGET', RECORDS, '<Key.HEADER>', '<Key.EXTENSION>', '<History.KEY>', '<History.COPY>', '<Key.SESSION>' .. worker)
   if not stored or not load_header(unpack(stored)) or header.due <= now then return end
   local last, draining, last_suspects, group, idle = read(SESSION, stored[5])
   if last < confirmed or serial <= last or draining == 1 or stored_range('<Key.SIGNALS>' .. worker, '1')[1] then return end
