@@ -126,7 +126,8 @@ pub(crate) struct Folder(String);
 
 impl Folder {
     pub(crate) fn new(name: &str) -> Self {
-        let path = format!("{}/{name}-{}", env!("CARGO_TARGET_TMPDIR"), std::process::id());
+        // Command lines are split at spaces, which the path of a clone may have.
+        let path = format!("{}/ponos-{name}-{}", std::env::temp_dir().display(), std::process::id());
         std::fs::create_dir_all(&path).unwrap();
         Self(path)
     }

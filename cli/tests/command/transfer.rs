@@ -71,7 +71,7 @@ async fn a_copy_has_the_same_data_and_a_bad_file_leaves_nothing() -> Result<()> 
         assert!(import(&target.url(), "shop", bad).contains(said), "{said}");
         assert_eq!(target.run("DBSIZE").trim(), ":0");
     }
-    let path = format!("{}/shop-{}.ponos", env!("CARGO_TARGET_TMPDIR"), std::process::id());
+    let path = format!("{}/shop-{}.ponos", std::env::temp_dir().display(), std::process::id());
     let codes = [
         (&source, "export shpo"),
         (&source, "export shop"),
