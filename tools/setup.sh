@@ -39,7 +39,7 @@ setup_postgres() {
     [ -z "${PONOS_POSTGRES_BIN:-}" ] || fail "PONOS_POSTGRES_BIN is $PONOS_POSTGRES_BIN, which has no postgres: correct or unset it"
     server=$programs/bin/postgres
     # The tests need the clients in the server's folder, also if the system has them.
-    runs "$server" || unpack postgres 'usr/lib/postgresql/*/bin/*' '?name(^postgresql-(client-)?[0-9]+$)'
+    runs "$server" || unpack postgres 'usr/lib/postgresql/*/bin/*' '?name("^postgresql-(client-)?[0-9]+$")'
 }
 
 setup_chromium() { system_package "${PONOS_CHROMIUM:-chromium}" chromium; }
