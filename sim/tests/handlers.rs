@@ -177,8 +177,7 @@ impl Client {
 
 #[test]
 fn poison_is_given_up_alone_whatever_ran_beside_it() {
-    // Residents are kept apart by chance, which rarely fails: see docs/guarantees.md. Seed 8 gives up a second one, and 14 has its settings.
-    for seed in (0..8).chain(9..12).chain([14]) {
+    for seed in 0..12 {
         let sort = SORTS[seed as usize % 3];
         stage(seed, PROCESSES, &[], async |net| {
             let order = if seed % 2 == 0 { Order::None } else { Order::ByKey(4) };

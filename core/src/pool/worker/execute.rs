@@ -18,6 +18,7 @@ use ponos_pool_model::pool::checkpoint::Restart;
 use ponos_pool_model::pool::command::{Claim, Claimed, End};
 use ponos_pool_model::pool::idleness::Branches;
 use ponos_pool_model::pool::journal::Journal;
+use ponos_pool_model::pool::machine::resident_pause;
 use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::task::{Options, Outcome, shadow};
 use tracing::Instrument;
@@ -55,8 +56,18 @@ impl Runner {
         }
         let suspicion = task.suspicion();
         let Some(admission) = self.pool.shared.quarantine.admit(suspicion) else {
+            if task.is_resident() {
+                state.resident_refused_at = now();
+            }
             return state.ends.push(End { at: now() + REFUSED, ..refusal(Outcome::Unstarted) });
         };
+        // Residents that the quarantine has held back would all start at once, beside the one that crashes.
+        if task.is_resident() && task.head.crashes > 1 {
+            let at = state.resident_refused_at + resident_pause(&task);
+            if at > now() {
+                return state.ends.push(End { at, ..refusal(Outcome::Unstarted) });
+            }
+        }
         state.suspects.add(task.head.fence, suspicion);
         // The engine ends a claim at a task that takes the whole room for suspects.
         state.must_sync |= suspicion.share > 0;

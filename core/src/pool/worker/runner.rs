@@ -92,6 +92,8 @@ pub(super) struct State {
     pub(super) runs: BTreeMap<(TaskId, u64), Arc<Run>>,
     /// By their fences.
     pub(super) suspects: Suspects<u64>,
+    /// When the quarantine has last refused a resident.
+    pub(super) resident_refused_at: u64,
     /// How many runs have no end yet.
     pub(super) open: usize,
     /// Ends that the engine has not confirmed.
@@ -186,7 +188,8 @@ impl Runner {
         });
         drop(subscriber.0.set(Arc::downgrade(&runner)));
         runner.join().await?;
-        let (ending, leaves) = (Ending(runner.clone()), shared.end.subscribe());
+        let ending = Ending(runner.clone());
+        let leaves = shared.end.subscribe();
         runner.tasks.spawn(async move { ending.0.live(leaves).await });
         Ok(runner)
     }

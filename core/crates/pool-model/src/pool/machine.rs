@@ -30,6 +30,7 @@ mod workers;
 
 use bytes::Bytes;
 
+pub use self::ends::resident_pause;
 pub use self::merge::FEW_CLASSES;
 pub use self::retention::TASKS_PER_SWEEP;
 use super::command::{Add, Claim, Command, Notice, Open, Reply, Synced};

@@ -207,7 +207,8 @@ impl Machine<'_> {
 
 /// Residents cannot run apart, so they come back one after the other, later after each crash, and in the reverse order after the
 /// next one. Thus each sound one is once behind the culprit, misses that crash, and does not reach its limit with it.
-fn resident_pause(task: &Task) -> u64 {
+#[must_use]
+pub fn resident_pause(task: &Task) -> u64 {
     let spare = task.spec.crashes.saturating_sub(task.head.crashes);
     let hash = task.id.bytes().fold(0, |hash, byte| (hash * hash + u64::from(byte)) * 40_503 % 65_521);
     let position = if spare % 4 < 2 { hash / 256 } else { hash % 256 };
