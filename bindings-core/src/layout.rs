@@ -42,6 +42,8 @@ pub const OTHER: u8 = 15;
 pub const DEEP: usize = 8;
 /// The size of a ticket, which stands behind the head of an item. Its bytes mean something to the core alone.
 pub const TICKET: usize = 32;
+/// As a `max`, it lets the core choose how many items are fetched ahead of the program.
+pub const READ_AHEAD: usize = 2_147_483_646;
 /// How many decoded values are kept of a map at most: one more, and all are forgotten.
 pub const MOST_DECODED: usize = 65_536;
 

@@ -13,12 +13,10 @@ use ponos::{Event, EventId, Reader, Result, Watcher};
 use ponos_apps::{Received, Subscription};
 use tokio::sync::{Notify, OnceCell};
 
+use crate::layout::READ_AHEAD;
 use crate::loop_thread;
 
-/// The `max` of a binding that fetches ahead of its program, and hands out one item at a time. The source chooses how many.
-const READ_AHEAD: usize = 0x7FFF_FFFE;
-
-/// The usual choice.
+/// How many items are usually fetched for [`READ_AHEAD`].
 const READ_AHEAD_ITEMS: usize = 256;
 
 /// What gives things one after the other, to one caller.

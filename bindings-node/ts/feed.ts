@@ -1,15 +1,13 @@
 // The async iterators of this package: watchers, readers, merged readers, sinks and subscriptions.
 
 import { show } from "./checks.js";
+import { READ_AHEAD } from "./generated/format.js";
 import type { Handle } from "./handle.js";
 import { Held, NATIVE } from "./held.js";
 import { type CallOptions, call, onAbort, pause, read } from "./queue.js";
 
 /** How many items are fetched at once by default. */
 const BATCH = 256;
-
-/** As a `max`, it lets the core choose how many items are fetched ahead of the program. */
-const READ_AHEAD = 0x7fff_fffe;
 
 /** How many items `next` fetches. A sink fetches one: the time to acknowledge an event begins when it is fetched. */
 const AHEAD = {

@@ -11,9 +11,6 @@ import kotlin.time.Duration
 /** How many items or calls cross from the core at a time. */
 internal const val BATCH: Int = 256
 
-/** As a `max`, it lets the core choose how many items are fetched ahead of the program. */
-private const val READ_AHEAD: Int = 0x7FFF_FFFE
-
 /**
  * Items that come one after the other: a watcher, a reader, a sink or a subscription.
  *
@@ -22,7 +19,7 @@ private const val READ_AHEAD: Int = 0x7FFF_FFFE
  */
 public abstract class Feed<out E : Any> internal constructor(readsAhead: Boolean) {
     /** A sink takes no event ahead of the program, because taking starts its `ackWait`. */
-    private val ahead: Int = if (readsAhead) READ_AHEAD else 1
+    private val ahead: Int = if (readsAhead) Layout.READ_AHEAD else 1
     private val buffer: ConcurrentLinkedQueue<E> = ConcurrentLinkedQueue()
     private val filling: Mutex = Mutex()
 

@@ -4,6 +4,7 @@
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::Mutex;
+use ponos_base::retry::Attempts;
 use ponos_base::time::{self, Instant};
 use ponos_model::error::Result;
 use ponos_model::policy::Policy;
@@ -25,6 +26,8 @@ pub(crate) struct NamedPolicy {
     is_pending: AtomicBool,
     /// The last generation that had all of these settings.
     complete_generation: AtomicU64,
+    /// When a write has last declared them, by the engine's clock.
+    declared_at: AtomicU64,
     /// The first writes of a generation may be thousands at once. One of them looks at the policy.
     checking: tokio::sync::Mutex<()>,
 }
@@ -45,6 +48,32 @@ impl NamedPolicy {
         time::within(deadline, "storing the settings", self.store(object)).await
     }
 
+    /// Declares a time to live again if a write may begin a new life, so that the first write has it already.
+    pub(crate) async fn before_write(&self, object: &impl Tracked, deadline: Instant) -> Result<()> {
+        let tracker = object.tracker();
+        let may_be_absent = || {
+            let reading = tracker.reading();
+            reading.generation == 0 || reading.record.is_due(tracker.now())
+        };
+        if self.get().ttl_ms().is_none() || !may_be_absent() {
+            return Ok(());
+        }
+        let began = tracker.now();
+        let declare = async {
+            let _turn = self.checking.lock().await;
+            let is_declared = self.declared_at.load(Ordering::Relaxed) > began;
+            if may_be_absent() && !is_declared {
+                let mut attempts = Attempts::until(deadline);
+                while attempts.make("storing the settings", self.declare(object)).await?.is_none() {}
+                self.declared_at.store(tracker.now(), Ordering::Relaxed);
+            }
+            Ok(())
+        };
+        // In a box because it is seldom, and would make every write larger.
+        let declared = Box::pin(time::within(deadline, "storing the settings", declare)).await;
+        declared.map_err(|error| error.with_maybe_applied(false))
+    }
+
     /// To be called after each write. It may have begun a generation, whose policy is not known here, or lacks these settings.
     pub(crate) async fn after_write(&self, object: &impl Tracked, generation: u64, deadline: Instant) {
         if !self.is_checked(object.tracker(), generation) {
@@ -62,6 +91,14 @@ impl NamedPolicy {
             }
         }
         object.tracker().set_alarms();
+    }
+
+    async fn declare(&self, object: &impl Tracked) -> Result<()> {
+        object.read_policy().await?;
+        if object.tracker().reading().generation == 0 {
+            object.tracker().fill_in(self.get()).await?;
+        }
+        Ok(())
     }
 
     fn is_checked(&self, tracker: &PolicyTracker, generation: u64) -> bool {

@@ -124,6 +124,16 @@ impl PolicyTracker {
         Ok(())
     }
 
+    /// Stores those of these settings that the object, or its declaration, lacks. Returns all that it has now.
+    pub(crate) async fn fill_in(&self, settings: Policy) -> Result<Policy> {
+        let record = self.engine.policy(self.object.clone()).await?;
+        let wanted = record.policy.or(settings);
+        if wanted != record.policy || record.is_due(self.now()) {
+            self.maintain(wanted).await?;
+        }
+        Ok(wanted)
+    }
+
     /// Has the engine remove what has expired. Returns `false` if it takes no writes of this client, which can still read.
     pub(crate) async fn expire(&self) -> Result<bool> {
         match self.maintain(Policy::default()).await {

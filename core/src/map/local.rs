@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use arc_swap::ArcSwap;
 use foldhash::fast::RandomState;
@@ -94,12 +94,18 @@ pub(super) struct LocalMap {
     /// Where the copy was when it last crossed a bridge,
     left: Mutex<Position>,
     /// and when it last found the map gone.
-    gone: Mutex<Position>,
-    /// Whether that map had a time to live, so that its end was no loss.
-    is_end_expected: AtomicBool,
+    end: Mutex<End>,
     /// Wakes the task when there is a [`Need`].
     pub(super) kick: Notify,
     stamps: Stamps,
+}
+
+/// The end of a map's life, as its copy has seen it.
+#[derive(Clone, Copy, Default)]
+struct End {
+    position: Position,
+    /// Whether the map had a time to live, so that its end was no loss.
+    is_expected: bool,
 }
 
 /// What changes with every batch.
@@ -141,8 +147,7 @@ impl LocalMap {
             deaf: AtomicU64::new(0),
             replaced: AtomicU64::new(0),
             left: Mutex::default(),
-            is_end_expected: AtomicBool::new(false),
-            gone: Mutex::default(),
+            end: Mutex::default(),
             kick: Notify::new(),
             stamps: Stamps::default(),
         }
@@ -152,7 +157,7 @@ impl LocalMap {
     pub(super) fn keep_order(&self) {
         let mut live = self.live.lock();
         if live.order.is_none() {
-            live.order = Some(live.replica.entries().iter().map(|(key, _)| key.clone()).collect());
+            live.sort_keys();
             self.show(&live);
         }
     }
@@ -221,7 +226,7 @@ impl LocalMap {
         let mut progress = self.progress.subscribe();
         loop {
             let reached = *progress.borrow_and_update();
-            let gone = *self.gone.lock();
+            let gone = self.end.lock().position;
             if reached >= position || (reached.generation == 0 && gone.generation >= position.generation) {
                 return reached.max(gone) >= position;
             }
@@ -286,7 +291,7 @@ impl LocalMap {
 
     /// The map was found gone after its tip was `tip`. The copy will never get there, so no write may wait for that.
     pub(super) fn note_end(&self, tip: Position, is_expected: bool) {
-        self.is_end_expected.store(is_expected, Ordering::Relaxed);
+        self.end.lock().is_expected = is_expected;
         let mut live = self.live.lock();
         if live.tip <= tip {
             live.tip = Position::default();
@@ -348,16 +353,16 @@ impl LocalMap {
             self.replaced.fetch_max(generation, Ordering::AcqRel);
         }
         if snapshot.position.generation == 0 && generation > 0 {
-            *self.gone.lock() = live.replica.position();
+            self.end.lock().position = live.replica.position();
         }
         live.replica.install(snapshot, reason, |event| events.push(event));
         live.need = Need::Nothing;
         live.early_since = None;
         live.paused = false;
-        let entries = live.replica.entries();
-        if let Some(order) = &mut live.order {
-            *order = entries.iter().map(|(key, _)| key.clone()).collect();
+        if live.order.is_some() {
+            live.sort_keys();
         }
+        let entries = live.replica.entries();
         let with_deadline =
             entries.iter().filter_map(|(key, entry)| Some((entry.expires?.get(), key.clone())));
         // Mostly there is none, and looking at every entry takes a while.
@@ -424,6 +429,10 @@ impl std::fmt::Debug for LocalMap {
 }
 
 impl Live {
+    fn sort_keys(&mut self) {
+        self.order = Some(self.replica.entries().iter().map(|(key, _)| key.clone()).collect());
+    }
+
     /// Whether the engine is known to have changes that are not applied here.
     fn is_behind(&self) -> bool {
         self.replica.waits() || self.tip > self.replica.position()
@@ -485,9 +494,12 @@ impl Live {
 impl Sink for LocalMap {
     fn position(&self) -> Position {
         let position = Self::position(self);
+        if position.generation > 0 {
+            return position;
+        }
         // If the engine has lost the whole map, it must not give out the old revisions again.
-        let may_be_lost = position.generation == 0 && !self.is_end_expected.load(Ordering::Relaxed);
-        if may_be_lost { *self.gone.lock() } else { position }
+        let end = *self.end.lock();
+        if end.is_expected { position } else { end.position }
     }
 
     fn reached(&self, position: Position) {

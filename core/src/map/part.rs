@@ -45,8 +45,8 @@ impl Part {
 
     /// Where it is.
     pub(crate) fn home(&self) -> Home {
-        let (engine, scope) = (self.map.shared.engine.clone(), self.map.shared.id.scope.clone());
-        Home { engine, scope, timeout: self.map.shared.timeout }
+        let shared = &self.map.shared;
+        Home { engine: shared.engine.clone(), scope: shared.id.scope.clone(), timeout: shared.timeout }
     }
 
     /// Keeps the map open until the step is done, unless it is closed.
@@ -80,6 +80,10 @@ impl Part {
     /// Which map, and what is asked of it; for a retry, with where it was before the first attempt.
     pub(crate) fn request(&self, retry_after: Option<Position>) -> (MapId, Request) {
         (self.map.shared.id.clone(), Request { retry_after, ..self.request.clone() })
+    }
+
+    pub(crate) async fn before_write(&self, deadline: Instant) -> Result<()> {
+        self.map.shared.before_write(&self.request.write, deadline).await
     }
 
     /// Waits until the local copy shows what was done.

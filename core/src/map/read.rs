@@ -340,6 +340,9 @@ async fn past(link: &dyn MapEngine, mut from: Position, view: &View, now: u64) -
         for batch in batches.iter().filter(|batch| batch.generation <= end.generation) {
             match batch.bridges_from() {
                 Some(before) if before == from => from = batch.last(),
+                None if from.revision == 0 && batch.begins_life() => {
+                    from.revision = batch.changes[0].revision.saturating_sub(1);
+                }
                 Some(before) if before.generation > 0 && before < from => {
                     return restarted(view, start, Reason::Forked, now);
                 }

@@ -155,6 +155,7 @@ impl Handle<Shared> {
         let expected = Expected::new(&self.local, request.id.seq);
         // Also before the write, because the program may end right after it.
         self.tracker.set_alarm_in(request.write.shortest_ttl_ms());
+        self.before_write(&request.write, deadline).await?;
         let verdict = self.insist(request, deadline).await?;
         // What refused a write, or made it needless, is shown as well.
         let position = match verdict {
@@ -179,6 +180,14 @@ impl Handle<Shared> {
             Verdict::Refused(_) | Verdict::Unknown => (false, false),
         };
         Ok(Done { revision: position.revision, changed, matched, captured: expected.take() })
+    }
+
+    /// Makes sure that the revisions of a map with a time to live go on rising in its next life.
+    pub(super) async fn before_write(&self, write: &Write, deadline: Instant) -> Result<()> {
+        if matches!(write, Write::Destroy) {
+            return Ok(());
+        }
+        self.own.policy.before_write(&**self, deadline).await
     }
 
     /// Makes sure that what was written expires in time.

@@ -111,7 +111,7 @@ impl Task {
         let mut page = self.link.log(start).await?;
         let first = page.batches.first().and_then(|batch| batch.changes.first());
         let Some(first) = first else { return self.settle(from).await };
-        if first.revision > from.revision.max(1) && !page.batches[0].is_bridge() {
+        if first.revision > from.revision && !page.batches[0].begins_life() && !page.batches[0].is_bridge() {
             return self.rejoin(Cause::Trimmed).await;
         }
         loop {

@@ -40,6 +40,7 @@ impl Companion {
     /// Does both, or nothing: what the pool says. Nothing is said if that is not known, or if the step was
     /// [refused](Companion::is_refused).
     pub(crate) async fn write(&self, command: Arc<Command>) -> Option<Reply> {
+        self.step.before_writing(time::after(self.home.timeout)).await.ok()?;
         let step =
             Step { pool: Some((self.pool.clone(), command)), ..self.step.step(&self.home, None, None) };
         let known = match self.home.engine.step(step).await {

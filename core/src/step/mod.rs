@@ -153,6 +153,7 @@ impl StepBuilder {
             streams: self.streams.iter().map(stream::Part::position).collect(),
         };
         let deadline = time::now() + home.timeout;
+        self.before_writing(deadline).await?;
         let mut attempts = Attempts::until(deadline);
         loop {
             let step = self.step(home, settle.clone(), attempts.repeats.then_some(&before));
@@ -199,6 +200,13 @@ impl StepBuilder {
             Outcome::GroupRefuses(_) => Err(Ack::refused().with_maybe_applied(tried.is_some())),
             refusal => Err(self.refusal(refusal)),
         }
+    }
+
+    async fn before_writing(&self, deadline: Instant) -> Result<()> {
+        for part in &self.maps {
+            part.before_write(deadline).await?;
+        }
+        Ok(())
     }
 
     async fn after_publishing(&self, verdicts: &[StreamVerdict], deadline: Instant) {

@@ -15,6 +15,7 @@ use ponos_base::time::{self, Instant};
 use ponos_engine::stream::GroupEngine;
 use ponos_macros::boxed;
 use ponos_model::error::Result;
+use ponos_model::policy::Policy;
 use ponos_model::stream::crashes::Crashes;
 use ponos_model::stream::cursor as history;
 use ponos_model::stream::cursor::Cursor;
@@ -91,6 +92,8 @@ pub(super) struct Task {
     /// Whether the quarantine holds it back.
     is_refused: bool,
     reported: Reported,
+    /// The last known settings of its stream of dead letters. By name, because an edit of the group can choose another.
+    dead_letter_policies: BTreeMap<String, Policy>,
 }
 
 /// What the task believes of a lane.
@@ -159,6 +162,7 @@ impl Task {
             admission: None,
             is_refused: false,
             reported: Reported::default(),
+            dead_letter_policies: BTreeMap::new(),
         }
     }
 
@@ -174,6 +178,8 @@ impl Task {
 
     async fn work(&mut self) -> Result<()> {
         self.begin_membership();
+        // Each dead letter reads them again.
+        drop(self.refresh_dead_letter_policy().await);
         loop {
             if self.buffer.is_closing() {
                 return self.leave().await;

@@ -13,7 +13,7 @@ use ponos_test_support::until;
 use super::{Effects, everywhere};
 
 /// No test outlasts this grace.
-const HOUR: Duration = Duration::from_secs(3_600);
+const LONG_GRACE: Duration = Duration::from_secs(3_600);
 const HANG_TIMEOUT: Duration = Duration::from_secs(120);
 
 async fn open(client: &Ponos) -> Result<Pool> {
@@ -22,7 +22,7 @@ async fn open(client: &Ponos) -> Result<Pool> {
 
 async fn work(pool: &Pool, handlers: Handlers, weight: u32) -> Result<Worker> {
     let handlers = handlers.defaults("poll", KindOptions::default().cancel_on_stop());
-    pool.work_with(handlers, WorkOptions::default().grace(HOUR).weight(weight)).await
+    pool.work_with(handlers, WorkOptions::default().grace(LONG_GRACE).weight(weight)).await
 }
 
 /// A handler that waits for its cancellation, cleans up, and fails if its payload says so.

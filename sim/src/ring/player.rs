@@ -131,7 +131,8 @@ impl World {
     fn edit(&mut self, client: usize, seat: usize) {
         let chance = &mut self.players.chance;
         let acts = [Act::Get, Act::Get, Act::Set, Act::Set, Act::Delete];
-        let (key, act) = (BESIDE + chance.below(SIBLING_KEYS), *chance.pick(&acts));
+        let key = BESIDE + chance.below(SIBLING_KEYS);
+        let act = *chance.pick(&acts);
         self.make_call(client, seat, key, act);
     }
 

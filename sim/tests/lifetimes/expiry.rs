@@ -271,7 +271,56 @@ fn a_refused_write_does_not_bring_an_expired_map_back() {
         sleep(seconds(60)).await;
         assert!(map.clear_if("k", ponos::Condition::Present).await.is_err());
         assert_eq!(client.objects().await?.objects, []);
-        assert_eq!(map.set("k", "v").await?.revision, 1);
+        Ok(())
+    });
+}
+
+#[test]
+fn a_revision_of_an_expired_map_matches_nothing_in_its_later_lives() {
+    on_each_engine(0, async |[writer, other], _| {
+        let map = writer.map("m").await?;
+        let copy = other.map("m").await?;
+        map.set_ttl(Ttl::Fixed(seconds(5))).await?;
+        let mut stale = map.set("k", "v").await?.revision;
+        for pause in [5, 60, 4_000] {
+            sleep(seconds(pause)).await;
+            let revision = map.set("k", "v").await?.revision;
+            assert!(revision > stale, "{revision} after {stale}");
+            assert!(copy.set_with("k", "stale", SetOptions::default().if_revision(stale)).await.is_err());
+            stale = copy.set_with("k", "new", SetOptions::default().if_revision(revision)).await?.revision;
+        }
+        Ok(())
+    });
+}
+
+#[test]
+fn a_late_dead_letter_begins_its_stream_with_the_same_settings() {
+    on_each_engine(0, async |[owner, other], _| {
+        owner.scope("s").stream_with("dead", StreamOptions::default().ttl(Ttl::Sliding(seconds(10)))).await?;
+        let stream = other.stream("s").await?;
+        let sink = stream.sink_with("g", SinkOptions::default().dead_letter("dead")).await?;
+        for _ in 0..3 {
+            sleep(seconds(60)).await;
+            stream.publish("t", "v").await?;
+            sink.next().await.unwrap()?.event().unwrap().term("bad").await?;
+            assert_eq!(stored_events(other, "s", "dead").await?, 1);
+        }
+        Ok(())
+    });
+}
+
+#[test]
+fn a_delayed_event_ages_from_when_it_was_due() {
+    on_each_engine(0, async |[owner, other], _| {
+        let stream = owner.stream_with("s", StreamOptions::default().max_age(seconds(60))).await?;
+        stream.sink("g").await?;
+        for delay in [5, 100] {
+            stream.publish_with("t", "v", PublishOptions::default().delay(seconds(delay))).await?;
+        }
+        owner.close().await;
+        sleep(seconds(120)).await;
+        let sink = other.stream("s").await?.sink("g").await?;
+        assert_eq!(consume_one(&sink).await?, (1, 2));
         Ok(())
     });
 }

@@ -50,9 +50,10 @@ pub(crate) fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, Stri
         file("records", records::records(surface)?)?,
         file("starts", starts::starts(surface))?,
     ];
+    let (read_ahead, _) = surface.layout.sizes.get("READ_AHEAD").ok_or("layout.rs has no READ_AHEAD")?;
     for (folder, io) in [("", asyncio), ("sync/", sync)] {
         for (name, text) in [
-            ("feed", render!("python/feed.py", io)),
+            ("feed", render!("python/feed.py", io, read_ahead)),
             ("functions", functions::functions(io)),
             ("calls", classes::objects(io)?),
         ] {

@@ -34,7 +34,7 @@ use ponos_model::map::change::Batch;
 pub use ponos_model::map::replica::Source;
 use ponos_model::map::value::{Entry, Key, Position};
 use ponos_model::op_id::OpId;
-use ponos_model::policy::Policy;
+use ponos_model::policy::{Policy, PolicyRecord};
 pub use ponos_store::backend::Reply;
 pub use ponos_store::calls::{Alarm, Log, MapId, Request, Tip, Verdict};
 use ponos_store::machine::requests;
@@ -156,6 +156,11 @@ pub trait Engine: Send + Sync {
     /// to live has ended, or trims its events. Returns when that is needed again.
     fn maintain(&self, _object: Object, _named: Policy) -> Reply<'_, Option<u64>> {
         unsupported("store the settings of an object")
+    }
+
+    /// The stored settings of a map or stream, or those that wait for its first write.
+    fn policy(&self, _object: Object) -> Reply<'_, PolicyRecord> {
+        Box::pin(ready(Ok(PolicyRecord::default())))
     }
 
     /// The time of the first [alarm](ponos_model::alarm).

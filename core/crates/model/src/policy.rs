@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use crate::error::{Error, Result};
 use crate::format;
-pub use crate::stream::log::UNLIMITED;
+pub use crate::stream::log::NO_LIMIT_MARKER;
 use crate::stream::log::{Retention, WhenBehind};
 
 /// The tag of the extension field of a head that has the [`PolicyRecord`].
@@ -22,6 +22,9 @@ pub const MAX_DECLARATION_MS: u64 = 30 * DAY_MS;
 
 /// How often an empty stream with a `max_age` is looked at, for the events of publishers that set no alarm.
 pub const IDLE_VISIT_MS: u64 = DAY_MS;
+
+/// Delayed events that are appended late get their age in this many steps.
+pub const RELEASES_PER_MAX_AGE: u64 = 64;
 
 /// The entries of a map's log. A client with this `log_len` names none.
 pub const DEFAULT_LOG_LEN: u64 = 10_000;
@@ -126,6 +129,15 @@ impl Policy {
         self.max_age.filter(|age| *age > 0)
     }
 
+    /// Up to which time delayed events are appended together, if the first is due at `first_due`. They age from that time.
+    /// It is earlier than now if nobody had the stream open when they were due.
+    #[must_use]
+    pub fn release_time(&self, first_due: u64, now: u64) -> u64 {
+        let Some(max_age) = self.max_age_ms() else { return now };
+        let expired_until = now.saturating_sub(max_age + 1);
+        (first_due + max_age / RELEASES_PER_MAX_AGE).max(expired_until).min(now)
+    }
+
     /// The time to live, if it is limited.
     #[must_use]
     pub fn ttl_ms(&self) -> Option<u64> {
@@ -159,27 +171,27 @@ impl Policy {
         let numbers = [
             self.max_len,
             self.max_bytes,
-            self.max_age.map(|_| self.max_age_ms().unwrap_or(UNLIMITED)),
+            self.max_age.map(|_| self.max_age_ms().unwrap_or(NO_LIMIT_MARKER)),
             self.when_behind.map(number_of),
-            self.ttl.map(|_| self.ttl_ms().unwrap_or(UNLIMITED)),
+            self.ttl.map(|_| self.ttl_ms().unwrap_or(NO_LIMIT_MARKER)),
             self.is_sliding().then_some(1),
         ];
-        numbers.map(|number| number.unwrap_or(0).min(UNLIMITED))
+        numbers.map(|number| number.unwrap_or(0).min(NO_LIMIT_MARKER))
     }
 
     /// Reads that form.
     #[must_use]
     pub fn from_numbers(numbers: [u64; 6]) -> Self {
         let [max_len, max_bytes, max_age, when_behind, ttl, sliding] =
-            numbers.map(|number| (number > 0).then_some(number.min(UNLIMITED)));
+            numbers.map(|number| (number > 0).then_some(number.min(NO_LIMIT_MARKER)));
         let choices = [WhenBehind::Keep, WhenBehind::Skip, WhenBehind::Reject];
         Self {
             max_len,
             max_bytes,
-            max_age: max_age.map(|age| if age == UNLIMITED { 0 } else { age }),
+            max_age: max_age.map(|age| if age == NO_LIMIT_MARKER { 0 } else { age }),
             when_behind: choices.into_iter().find(|choice| Some(number_of(*choice)) == when_behind),
             ttl: ttl.map(|time| match time {
-                UNLIMITED => Ttl::Unlimited,
+                NO_LIMIT_MARKER => Ttl::Unlimited,
                 _ if sliding.is_some() => Ttl::Sliding(Duration::from_millis(time)),
                 _ => Ttl::Fixed(Duration::from_millis(time)),
             }),

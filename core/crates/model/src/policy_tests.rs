@@ -54,7 +54,7 @@ fn a_head_has_the_record_behind_its_codec() {
         ..Policy::default()
     };
     record.change(named, 1, 1_000);
-    let numbers = [7, 0, UNLIMITED, 1, 100, 1, 1_100, 1, 0].map(u64::to_be_bytes).concat();
+    let numbers = [7, 0, NO_LIMIT_MARKER, 1, 100, 1, 1_100, 1, 0].map(u64::to_be_bytes).concat();
     let head = [b"1234json\xff\x20\0\0\0\x48", &numbers[..]].concat();
     assert_eq!(record.head_fields(), head[8..]);
     assert_eq!(PolicyRecord::of_head(&head, 4), record);

@@ -163,6 +163,25 @@ redis.call('HSET', hash, '', meta, RUN, run)
 redis.pcall('PUBLISH', ARGV[1], message)
 --@map/begin.lua:14
 end
+if not meta then
+--@generation.lua:3
+local function new_generation()
+  local older = known
+  if redis.call('EXISTS', log) == 1 then
+    local about = redis.call('XINFO', 'STREAM', log)
+    for index = 1, #about, 2 do
+      if about[index] == 'last-generated-id' then
+        older = math.max(older, tonumber(string.match(about[index + 1], '^%d+')))
+      end
+    end
+  end
+  return math.max(now, older + 1)
+end
+--@map/begin.lua:17
+  generation = new_generation()
+
+  if policy.ttl > 0 and policy.ttl < 1125899906842624 then revision = generation * 1000 end
+end
 local first = revision + 1
 --@map/renew.lua:4
-return generation
+return meta and generation or 0

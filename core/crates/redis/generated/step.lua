@@ -375,11 +375,11 @@ local function trim()
   cut_at(target)
 end
 
-local function append(count, bytes, events)
+local function append(count, bytes, events, at)
   create()
   local first, before = last + 1, total
   last, total = last + count, total + bytes
-  local head = struct.pack('>c1I8I8I8I8I4', 'e', generation, first, now, before, count)
+  local head = struct.pack('>c1I8I8I8I8I4', 'e', generation, first, at or now, before, count)
   local added = redis.pcall('XADD', log, id_of(last), head, events)
   if type(added) == 'table' and added.err then return added end
   local part = max_bytes / 256
@@ -712,6 +712,25 @@ meta, run = struct.pack('>I8I8c16I4I4', generation, revision, last, mean, segmen
 redis.call('HSET', hash, '', meta, RUN, run)
 redis.pcall('PUBLISH', ARGV[1], message)
 --@map/begin.lua:14
+end
+if not meta then
+--@generation.lua:3
+local function new_generation()
+  local older = known
+  if redis.call('EXISTS', log) == 1 then
+    local about = redis.call('XINFO', 'STREAM', log)
+    for index = 1, #about, 2 do
+      if about[index] == 'last-generated-id' then
+        older = math.max(older, tonumber(string.match(about[index + 1], '^%d+')))
+      end
+    end
+  end
+  return math.max(now, older + 1)
+end
+--@map/begin.lua:17
+  generation = new_generation()
+
+  if policy.ttl > 0 and policy.ttl < 1125899906842624 then revision = generation * 1000 end
 end
 local first = revision + 1
 --@map/segments.lua:3
@@ -1198,7 +1217,7 @@ local function search(of, wanted)
       elseif next ~= of and of > 0 then
         missing = first
         return
-      elseif number > wanted then
+      elseif number > wanted and number ~= next * 1000 + 1 then
         missing = math.max(missing, number - 1)
       end
       for _ = 1, count do
@@ -1268,7 +1287,8 @@ end
   return nil, function()
 --@map/apply.lua:3
 if #records == 1 then
-  if is_used and meta and policy and policy.sliding == 1 then
+  if not meta then return { '', 0, 0, unpack(statuses) } end
+  if is_used and policy and policy.sliding == 1 then
     policy.note_write(revision, now)
     redis.call('HSET', hash, '', string.sub(meta, 1, 40) .. head_end)
   end
@@ -1276,23 +1296,6 @@ if #records == 1 then
 end
 
 --@map/log.lua:4
-if not meta then
---@generation.lua:3
-local function new_generation()
-  local older = known
-  if redis.call('EXISTS', log) == 1 then
-    local about = redis.call('XINFO', 'STREAM', log)
-    for index = 1, #about, 2 do
-      if about[index] == 'last-generated-id' then
-        older = math.max(older, tonumber(string.match(about[index + 1], '^%d+')))
-      end
-    end
-  end
-  return math.max(now, older + 1)
-end
---@map/log.lua:6
-  generation = new_generation()
-end
 local count = revision - first + 1
 records[1] = struct.pack('>I8I8I8I4', generation, now, first, count)
 local message = table.concat(records)
@@ -1300,7 +1303,7 @@ mean = mean == 0 and #message or math.ceil(mean * 0.95 + #message * 0.05)
 local life = generation
 --@overlap.lua:4
 local overlaps = count > 1 and redis.pcall('XRANGE', log, string.format('%d-%d', life, first), '+', 'COUNT', 1)[1]
---@map/log.lua:14
+--@map/log.lua:10
 if overlaps then redis.call('UNLINK', log) end
 --@map/append.lua:2
 local id = string.format('%d-%d', generation, revision)
@@ -1311,12 +1314,12 @@ if type(added) == 'table' and added.err then
   redis.call('XADD', log, id, 'd', message)
 end
 if not meta then redis.call('PERSIST', log) end
---@map/log.lua:17
+--@map/log.lua:13
 if revision % 16 < count or #message > 512 then
   local length = math.max(16, math.min(log_length, math.floor(log_bytes / mean)))
   redis.call('XTRIM', log, 'MAXLEN', '~', string.format('%d', length))
 end
---@map/apply.lua:12
+--@map/apply.lua:13
 if cleared then redis.call('UNLINK', hash) end
 if policy then policy.note_write(revision, (is_used or policy.is_behind) and now or 0) end
 local fields, gone = { '', struct.pack('>I8I8c16I4I4', generation, revision, last, mean, segments) .. head_end }, {}

@@ -280,11 +280,11 @@ local function trim()
   cut_at(target)
 end
 
-local function append(count, bytes, events)
+local function append(count, bytes, events, at)
   create()
   local first, before = last + 1, total
   last, total = last + count, total + bytes
-  local head = struct.pack('>c1I8I8I8I8I4', 'e', generation, first, now, before, count)
+  local head = struct.pack('>c1I8I8I8I8I4', 'e', generation, first, at or now, before, count)
   local added = redis.pcall('XADD', log, id_of(last), head, events)
   if type(added) == 'table' and added.err then return added end
   local part = max_bytes / 256

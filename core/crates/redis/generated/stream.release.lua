@@ -280,11 +280,11 @@ local function trim()
   cut_at(target)
 end
 
-local function append(count, bytes, events)
+local function append(count, bytes, events, at)
   create()
   local first, before = last + 1, total
   last, total = last + count, total + bytes
-  local head = struct.pack('>c1I8I8I8I8I4', 'e', generation, first, now, before, count)
+  local head = struct.pack('>c1I8I8I8I8I4', 'e', generation, first, at or now, before, count)
   local added = redis.pcall('XADD', log, id_of(last), head, events)
   if type(added) == 'table' and added.err then return added end
   local part = max_bytes / 256
@@ -310,9 +310,15 @@ end
 --@stream/release.lua:5
 if not meta then return 0 end
 catch_up()
+
+local release_time = now
+local first_due = policy and policy.max_age > 0 and max_age > 0 and redis.call('ZRANGE', KEYS[3], 0, 0, 'WITHSCORES')[2]
+if first_due then
+  release_time = math.min(now, math.max(tonumber(first_due) + math.floor(max_age / 64), now - max_age - 1))
+end
 local due, size = {}, 0
 repeat
-  local page = redis.call('ZRANGEBYSCORE', KEYS[3], '-inf', now, 'LIMIT', #due, 5)
+  local page = redis.call('ZRANGEBYSCORE', KEYS[3], '-inf', release_time, 'LIMIT', #due, 5)
   for _, member in ipairs(page) do due[#due + 1], size = member, size + #member end
 until #page < 5 or #due >= 500 or size >= 1048576
 if #due > 0 then
@@ -337,7 +343,12 @@ if #due > 0 then
     bytes = bytes + #event
   end
 
-  local failed = append(#due, bytes, table.concat(packed))
+  if release_time < now then
+    local _, last_at = entry_at(last)
+    release_time = math.min(now, math.max(release_time, last_at or 0))
+  end
+
+  local failed = append(#due, bytes, table.concat(packed), release_time)
   if failed then return failed end
   redis.call('ZREM', KEYS[3], unpack(due))
 end

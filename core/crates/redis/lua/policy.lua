@@ -32,7 +32,7 @@ end
 -- Takes in a write that takes effect at the time `at`, or 0 if it is no use of the object. The caller then stores `head_end`.
 function policy.note_write(number, at)
   if policy.sliding == 1 then policy.last_write = number end
-  if policy.ttl > 0 and policy.ttl < <Policy.UNLIMITED> and (policy.sliding == 1 or policy.deadline == 0) then
+  if policy.ttl > 0 and policy.ttl < <Policy.NO_LIMIT_MARKER> and (policy.sliding == 1 or policy.deadline == 0) then
     policy.deadline = math.max(policy.deadline, at + policy.ttl)
   end
   local record = policy.encode()

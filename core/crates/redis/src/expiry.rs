@@ -9,7 +9,7 @@ use ponos_engine::stream::StreamId;
 use ponos_engine::{Alarm, MapId};
 use ponos_model::error::Result;
 use ponos_model::map::value::Position;
-use ponos_model::policy::{DEFAULT_LOG_LEN, Policy};
+use ponos_model::policy::{DEFAULT_LOG_LEN, Policy, PolicyRecord};
 use ponos_model::stream::log::KEEP_ALL;
 use ponos_model::stream::record::EventId;
 use ponos_store::object::{Kind, Object};
@@ -22,8 +22,12 @@ use crate::codec::answer::{number, parts};
 use crate::connection::link::Link;
 use crate::map::writes;
 use crate::pages::words;
+use crate::resp::Value;
 use crate::script::{EDIT_ALARMS, MAINTAIN_MAP, MAINTAIN_STREAM, TAKE_ALARMS};
 use crate::stream::publishes;
+
+/// Behind the first key of an object, it makes the key of its declaration: see `lua/policy.lua`.
+const DECLARATION_SUFFIX: &[u8] = b"+";
 
 impl Redis {
     pub(super) async fn maintain_object(&self, object: Object, named: Policy) -> Result<Option<u64>> {
@@ -50,6 +54,25 @@ impl Redis {
             receipt.saw_deadline(receipt.last().generation, deadline);
         }
         Ok(due)
+    }
+
+    pub(super) async fn read_policy(&self, object: Object) -> Result<PolicyRecord> {
+        let link = self.link(object.scope());
+        let scope = object.scope().to_owned();
+        let name = object.name().to_owned();
+        let key = match object.kind() {
+            Kind::Map => self.place.map(&MapId { scope, name, codec: String::new() }).hash().clone(),
+            _ => self.place.stream(&StreamId { scope, name, codec: String::new() }).info().clone(),
+        };
+        // In this order, because the first write moves a declaration into the head.
+        let declaration = link.read(redis::Cmd::hget([&key, DECLARATION_SUFFIX].concat(), "")).await?;
+        let head = link.read(redis::Cmd::hget(key, "")).await?;
+        Ok(match (head, declaration) {
+            (Value::Text(head), _) if object.kind() == Kind::Map => records::map::decode_tip(&head)?.record,
+            (Value::Text(head), _) => PolicyRecord::of_head(&head, records::batch::STREAM_HEAD),
+            (_, Value::Text(declaration)) => PolicyRecord::decode(&declaration).unwrap_or_default(),
+            _ => PolicyRecord::default(),
+        })
     }
 
     fn alarms_link(&self) -> Arc<Link> {

@@ -49,7 +49,7 @@ use ponos_engine::{
 };
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
-use ponos_model::policy::Policy;
+use ponos_model::policy::{Policy, PolicyRecord};
 use ponos_model::stream::group::ConsumerId;
 use ponos_model::topology::Slot;
 use ponos_pool_model::pool::store::Table;
@@ -279,6 +279,10 @@ impl Engine for Redis {
 
     fn maintain(&self, object: Object, named: Policy) -> Reply<'_, Option<u64>> {
         Box::pin(self.maintain_object(object, named))
+    }
+
+    fn policy(&self, object: Object) -> Reply<'_, PolicyRecord> {
+        Box::pin(self.read_policy(object))
     }
 
     fn has_costly_polls(&self) -> bool {

@@ -17,6 +17,7 @@ use ponos_model::stream::settings::Order;
 use ponos_store::object::{Kind, Object};
 
 use super::{Task, Turn};
+use crate::expiry::PolicyTracker;
 use crate::stream::acks::{AckKind, PendingAck};
 use crate::stream::buffer::too_late;
 use crate::stream::event::Event;
@@ -165,6 +166,7 @@ impl Task {
     #[boxed]
     async fn dead_letter(&mut self, ack: &PendingAck) -> Result<Turn> {
         let AckKind::Dead { reason, error } = &ack.fate else { return Ok(Turn::Worked) };
+        self.refresh_dead_letter_policy().await?;
         for handed in &ack.events {
             let event = self.buffer.with(|held| held.events.get(&handed.place).cloned());
             let Some(event) = event else { continue };
@@ -189,12 +191,26 @@ impl Task {
                 held.consumer.settled(handed.place);
             });
         }
-        if !self.settings.dead_letter.is_empty() {
-            let dead_letters =
-                Object::new(&self.shared.id.scope, Kind::Stream, &self.settings.dead_letter, "");
+        if let Some(dead_letters) = self.dead_letter_stream() {
             self.shared.client.janitor.visit_soon(dead_letters);
         }
         Ok(Turn::Worked)
+    }
+
+    fn dead_letter_stream(&self) -> Option<Object> {
+        let name = &self.settings.dead_letter;
+        (!name.is_empty()).then(|| Object::new(&self.shared.id.scope, Kind::Stream, name, ""))
+    }
+
+    /// Reads the settings of the stream of dead letters. If they have ended with its time to live, its next life gets them again.
+    #[boxed]
+    pub(super) async fn refresh_dead_letter_policy(&mut self) -> Result<()> {
+        let Some(stream) = self.dead_letter_stream() else { return Ok(()) };
+        let known = self.dead_letter_policies.entry(self.settings.dead_letter.clone()).or_default();
+        let tracker =
+            PolicyTracker::new(stream, self.shared.engine.clone(), self.shared.client.janitor.clone());
+        *known = time::within(self.shared.deadline(), "the dead letter", tracker.fill_in(*known)).await?;
+        Ok(())
     }
 
     fn burial(&self, handed: &Handed, event: &Event, why: [(&str, &String); 2]) -> Step {

@@ -10,10 +10,11 @@ use crate::template::render;
 
 pub(super) fn layout(layout: &Layout, adding_work: &str) -> Result<String, String> {
     let (ticket, _) = layout.sizes.get("TICKET").ok_or("layout.rs has no TICKET")?;
+    let (read_ahead, _) = layout.sizes.get("READ_AHEAD").ok_or("layout.rs has no READ_AHEAD")?;
     let tags = each(&layout.numbers, |(name, number)| context! { name => name.clone(), number => *number });
     let field = |field: &Member| context! { name => camel(&field.name), kind => field.kind.clone() };
     let heads = each(&layout.heads, |(name, fields)| {
         context! { name => name.clone(), fields => each(&fields.0, field) }
     });
-    Ok(render!("kotlin/Layout.kt", tags, ticket, heads, adding_work))
+    Ok(render!("kotlin/Layout.kt", tags, ticket, read_ahead, heads, adding_work))
 }

@@ -20,7 +20,7 @@ use parking_lot::Mutex;
 use ponos_base::rt::Tasks;
 use ponos_base::time;
 use ponos_model::error::{Error, Result};
-use ponos_model::policy::Policy;
+use ponos_model::policy::{Policy, PolicyRecord};
 use ponos_model::store_time;
 use ponos_store::backend::{Backend, Subscriber};
 use ponos_store::machine::requests::Request;
@@ -173,6 +173,10 @@ impl Engine for StoredEngine {
 
     fn maintain(&self, object: Object, named: Policy) -> Reply<'_, Option<u64>> {
         self.store.apply(Command::Maintain(object, named))
+    }
+
+    fn policy(&self, object: Object) -> Reply<'_, PolicyRecord> {
+        self.store.read(move |tx| ponos_store::machine::policy_of(tx, &object))
     }
 
     fn next_alarm(&self) -> Reply<'_, Option<u64>> {

@@ -2,7 +2,7 @@
 //!
 //! Guarantees: the entries are always those of exactly the changes up to [`Replica::position`] of one
 //! history; a change is applied once; what does not fit is reported as a [`Step`], never skipped.
-//! Relies on: an engine numbers the changes of a generation contiguously, from 1 or from a bridge, and gives each the id of
+//! Relies on: an engine numbers the changes of a generation contiguously, from its first or from a bridge, and gives each the id of
 //! the write that made it.
 //!
 //! Getters: [`Replica::position`], [`Replica::entries`], [`Replica::last_id`]. Events in:
@@ -11,6 +11,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use super::bridge::begins_life;
 use super::change::{Batch, Change};
 use super::entries::{Applied, Entries};
 use super::event::{self, Event, Reason};
@@ -153,10 +154,11 @@ impl Replica {
         out: &mut Vec<Applied>,
     ) -> Step {
         if self.position.generation == 0 {
-            if change.revision > 1 {
+            if !begins_life(generation, change.revision) {
                 return Step::Hole;
             }
-            self.position.generation = generation; // the first change of a map that did not exist
+            // The first change of a map that did not exist.
+            self.position = Position { generation, revision: change.revision.saturating_sub(1) };
         }
         if generation < self.position.generation {
             return Step::Duplicate;

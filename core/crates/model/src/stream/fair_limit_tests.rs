@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use super::*;
 
-const BACKLOG: usize = 100;
+const BACKLOG_EVENTS: usize = 100;
 
 #[test]
 fn a_sole_member_has_all_permits_until_another_joins() {
@@ -13,7 +13,7 @@ fn a_sole_member_has_all_permits_until_another_joins() {
     limit.start(first, 1, 0);
     assert_eq!(limit.share(first).granted, 3);
     let second = limit.join();
-    limit.request(second, BACKLOG);
+    limit.request(second, BACKLOG_EVENTS);
     assert_eq!((limit.share(first).granted, limit.share(second).granted), (0, 3));
 }
 
@@ -21,13 +21,13 @@ fn a_sole_member_has_all_permits_until_another_joins() {
 fn a_quick_member_keeps_its_permit_beside_a_slow_one() {
     let mut limit = FairLimit::new(4);
     let [slow, quick] = [limit.join(), limit.join()];
-    limit.request(slow, BACKLOG);
-    limit.start(slow, 4, BACKLOG);
-    limit.request(quick, BACKLOG);
+    limit.request(slow, BACKLOG_EVENTS);
+    limit.start(slow, 4, BACKLOG_EVENTS);
+    limit.request(quick, BACKLOG_EVENTS);
     limit.finish(slow, 1);
     for _ in 0..3 {
         assert_eq!(limit.share(quick).granted, 1);
-        limit.start(quick, 1, BACKLOG);
+        limit.start(quick, 1, BACKLOG_EVENTS);
         limit.finish(quick, 1);
     }
 }
@@ -37,11 +37,11 @@ fn members_take_turns_if_there_are_fewer_permits() {
     let mut limit = FairLimit::new(1);
     let members = [limit.join(), limit.join(), limit.join()];
     for member in members {
-        limit.request(member, BACKLOG);
+        limit.request(member, BACKLOG_EVENTS);
     }
     for member in members.repeat(3) {
         assert_eq!(limit.share(member).granted, 1);
-        limit.start(member, 1, BACKLOG);
+        limit.start(member, 1, BACKLOG_EVENTS);
         limit.finish(member, 1);
     }
 }

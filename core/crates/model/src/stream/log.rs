@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::record::{EventId, Record};
 
 /// A count or time that is no limit. Lua can still add to it exactly.
-pub const UNLIMITED: u64 = 1 << 50;
+pub const NO_LIMIT_MARKER: u64 = 1 << 50;
 
 /// How long an id is remembered at least, in milliseconds, as long as there are not more than [`DEDUP_IDS`] newer ones.
 pub const DEDUP_WINDOW: u64 = 120_000;
@@ -65,8 +65,12 @@ pub struct Retention {
 }
 
 /// The limits of a caller that trims only by those of the stream's [policy](crate::policy).
-pub const KEEP_ALL: Retention =
-    Retention { max_len: UNLIMITED, max_bytes: UNLIMITED, max_age: 0, when_behind: WhenBehind::Keep };
+pub const KEEP_ALL: Retention = Retention {
+    max_len: NO_LIMIT_MARKER,
+    max_bytes: NO_LIMIT_MARKER,
+    max_age: 0,
+    when_behind: WhenBehind::Keep,
+};
 
 impl Default for Retention {
     fn default() -> Self {

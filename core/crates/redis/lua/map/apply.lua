@@ -1,7 +1,8 @@
 -- Does what was decided, and publishes it.
 
 if #records == 1 then
-  if is_used and meta and policy and policy.sliding == 1 then
+  if not meta then return { '', 0, 0, unpack(statuses) } end
+  if is_used and policy and policy.sliding == 1 then
     policy.note_write(revision, now)
     redis.call('HSET', hash, '', string.sub(meta, 1, 40) .. head_end)
   end

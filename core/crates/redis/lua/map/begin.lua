@@ -12,4 +12,10 @@ end
 if may_be_lost then
 --#include map/bridge.lua
 end
+if not meta then
+--#include generation.lua
+  generation = new_generation()
+  -- See `base_revision_with_ttl` in model/map/bridge.rs.
+  if policy.ttl > 0 and policy.ttl < <Policy.NO_LIMIT_MARKER> then revision = generation * <Map.SKIPPED> end
+end
 local first = revision + 1

@@ -1,10 +1,6 @@
 -- The middle part of every write: what was changed goes to the log, before anything else, so that an error leaves
 -- nothing half done. `records` has its first place free, for the head of the message.
 
-if not meta then
---#include generation.lua
-  generation = new_generation()
-end
 local count = revision - first + 1
 records[1] = struct.pack('>I8I8I8I4', generation, now, first, count)
 local message = table.concat(records)

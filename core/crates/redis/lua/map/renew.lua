@@ -1,4 +1,4 @@
 -- Gives a map that has lost changes a new generation, and returns that.
 
 --#include map/begin.lua
-return generation
+return meta and generation or 0

@@ -22,7 +22,7 @@ local function search(of, wanted)
       elseif next ~= of and of > 0 then
         missing = first -- another history: what was done in between is unknown
         return
-      elseif number > wanted then
+      elseif number > wanted and number ~= next * <Map.SKIPPED> + 1 then
         missing = math.max(missing, number - 1)
       end
       for _ = 1, count do

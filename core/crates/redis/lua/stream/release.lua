@@ -4,9 +4,15 @@
 --#include stream/store.lua
 if not meta then return 0 end
 catch_up()
+-- See `release_time` in the model's policy.rs.
+local release_time = now
+local first_due = policy and policy.max_age > 0 and max_age > 0 and redis.call('ZRANGE', KEYS[3], 0, 0, 'WITHSCORES')[2]
+if first_due then
+  release_time = math.min(now, math.max(tonumber(first_due) + math.floor(max_age / <Policy.RELEASES_PER_MAX_AGE>), now - max_age - 1))
+end
 local due, size = {}, 0
 repeat
-  local page = redis.call('ZRANGEBYSCORE', KEYS[3], '-inf', now, 'LIMIT', #due, 5)
+  local page = redis.call('ZRANGEBYSCORE', KEYS[3], '-inf', release_time, 'LIMIT', #due, 5)
   for _, member in ipairs(page) do due[#due + 1], size = member, size + #member end
 until #page < 5 or #due >= 500 or size >= 1048576
 if #due > 0 then
@@ -30,8 +36,13 @@ if #due > 0 then
     packed[index] = struct.pack('>I4', #event) .. event
     bytes = bytes + #event
   end
+  -- Trimming relies on times that do not fall.
+  if release_time < now then
+    local _, last_at = entry_at(last)
+    release_time = math.min(now, math.max(release_time, last_at or 0))
+  end
   -- They are in the log before they are taken from where they waited: nothing is lost if this is stopped.
-  local failed = append(#due, bytes, table.concat(packed))
+  local failed = append(#due, bytes, table.concat(packed), release_time)
   if failed then return failed end
   redis.call('ZREM', KEYS[3], unpack(due))
 end

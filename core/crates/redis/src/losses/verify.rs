@@ -82,7 +82,7 @@ async fn of_map(link: &Link, keys: &MapKeys, mark: Mark) -> Result<Standing> {
         Some(end) if end.generation == 0 => Standing::Gone,
         Some(end) if end < mark => Standing::Lost,
         Some(end) if end.generation == mark.generation => Standing::Outlived,
-        None if first.changes.first().is_some_and(|change| change.revision == 1) => Standing::Gone,
+        None if first.begins_life() => Standing::Gone,
         _ => Standing::Unknown,
     })
 }

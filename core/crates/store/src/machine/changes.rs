@@ -111,6 +111,9 @@ fn follows(batch: &Batch, position: Position) -> bool {
     if let Some(end) = batch.bridges_from() {
         return end == position;
     }
+    if position.generation == 0 {
+        return batch.begins_life();
+    }
     let first = batch.changes.first().map_or(0, |change| change.revision);
-    [0, batch.generation].contains(&position.generation) && first <= position.revision + 1
+    batch.generation == position.generation && first <= position.revision + 1
 }

@@ -1,7 +1,7 @@
 //! The rules of a map: a write is decided by [`txn::eval`], numbered, stored, logged and announced.
 
 use ponos_model::error::Result;
-use ponos_model::map::bridge::SKIPPED;
+use ponos_model::map::bridge::{SKIPPED, base_revision_with_ttl};
 use ponos_model::map::change::{Batch, Change, Effect, Effects};
 use ponos_model::map::entries::Entries;
 use ponos_model::map::op::{self, Condition, Context, Op, Outcome, Refusal};
@@ -62,6 +62,9 @@ pub(super) fn write(
     if map.head.generation == 0 {
         map = Map::create(tx, object);
         map.head.generation = catalog::new_generation(tx);
+        if policy.record.policy.ttl_ms().is_some() {
+            map.head.revision = base_revision_with_ttl(map.head.generation);
+        }
     } else if map.head.run != tx.run {
         let bridge = bridge(&mut map, tx.now);
         map.log_batch(tx, &bridge, log_len);

@@ -25,12 +25,13 @@ mod step;
 mod tables;
 
 use ponos_model::error::Result;
+use ponos_model::policy::PolicyRecord;
 
 pub use self::command::{
     Answer, Command, GroupCommand, ImportCommand, Joining, MapLimits, Membership, StreamCommand,
 };
 use crate::notice::Notice;
-use crate::object::Kind;
+use crate::object::{Kind, Object};
 use crate::rows::{Buffer, Snapshot};
 use crate::transaction::{Moment, Transaction};
 
@@ -75,6 +76,15 @@ pub fn apply(
             Ok(catalog::sweep(tx).into())
         }
     })
+}
+
+/// The stored settings of a map or stream, or its declaration.
+pub fn policy_of(tx: &Transaction<'_>, object: &Object) -> Result<PolicyRecord> {
+    let identity = match object.kind() {
+        Kind::Map => entries::Map::find(tx, object)?.unwrap_or_default().identity(),
+        _ => log::Stream::find(tx, object)?.unwrap_or_default().identity(),
+    };
+    Ok(policy::PolicyRow::find(tx, object, identity).record)
 }
 
 #[cfg(test)]

@@ -161,7 +161,7 @@ impl Writer<'_, '_> {
         let mut records = Vec::with_capacity(items.len());
         self.note_write(self.tx.now);
         let fates = items.iter().map(|item| self.accept(item, &mut records)).collect();
-        self.append(&records);
+        self.append(&records, self.tx.now);
         self.trim(fallback)?;
         self.save();
         Ok(Verdict::Done { generation: self.stream.head.generation, fates })
@@ -296,7 +296,7 @@ impl Writer<'_, '_> {
         Fate::Appended(seq)
     }
 
-    fn append(&mut self, records: &[&Record]) {
+    fn append(&mut self, records: &[&Record], at: u64) {
         if records.is_empty() {
             return;
         }
@@ -310,8 +310,7 @@ impl Writer<'_, '_> {
             }
             let part = &records[start..=index];
             let first = EventId { generation: head.generation, seq: head.last + 1 };
-            let batch =
-                batch::Head { first, at: self.tx.now, before: head.total_bytes, count: part.len() as u32 };
+            let batch = batch::Head { first, at, before: head.total_bytes, count: part.len() as u32 };
             head.last += part.len() as u64;
             head.total_bytes += std::mem::take(&mut bytes) as u64;
             self.tx.put(self.stream.tables[BATCHES], &head.last.to_be_bytes(), batch.encode_with(part));
@@ -374,7 +373,8 @@ impl Writer<'_, '_> {
     /// Appends delayed events that are due, and announces when the next one is.
     fn release(&mut self, keep: &Retention) -> Result<()> {
         let table = self.stream.tables[DELAYED];
-        let end = (self.tx.now + 1).to_be_bytes();
+        let until = self.policy.record.policy.release_time(self.stream.head.due, self.tx.now);
+        let end = (until + 1).to_be_bytes();
         let mut records = Vec::new();
         for (key, row) in self.tx.page(table, Range::between(&[], &end), Limit::rows(RELEASED)) {
             self.tx.delete(table, &key);
@@ -387,7 +387,9 @@ impl Writer<'_, '_> {
                 self.tx.put(window, id, seq.to_be_bytes().to_vec());
             }
         }
-        self.append(&records.iter().collect::<Vec<_>>());
+        // Trimming relies on times that do not fall.
+        let last_at = self.stream.batch_at(self.tx, self.stream.head.last)?.map_or(0, |batch| batch.head.at);
+        self.append(&records.iter().collect::<Vec<_>>(), until.max(last_at).min(self.tx.now));
         if !records.is_empty() {
             self.trim(keep)?;
         }
