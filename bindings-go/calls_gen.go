@@ -661,8 +661,8 @@ func (m *Multistore[T]) Decode(entry StoreEntry) (T, error) {
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
-//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to
+//     RetryAfterMax, and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -683,6 +683,8 @@ func (m *Multistore[T]) Decode(entry StoreEntry) (T, error) {
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
+//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options ...TaskOption) (*Task[T], error) {
 	add := func(ctx context.Context, options []TaskOption) (*Task[T], error) {
 		encoded, err := p.of("pool.enqueue").Encode(payload)
@@ -718,8 +720,8 @@ func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options .
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
-//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to
+//     RetryAfterMax, and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -740,6 +742,8 @@ func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options .
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
+//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, options ...TaskOption) (Batch, error) {
 	add := func(ctx context.Context, options []TaskOption) (Batch, error) {
 		encoded, err := convert(payloads, p.of("pool.enqueue_many").Encode)
@@ -774,8 +778,8 @@ func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, op
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
-//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to
+//     RetryAfterMax, and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -796,6 +800,8 @@ func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, op
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
+//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, then string, thenPayload T, options ...TaskOption) (Batch, error) {
 	add := func(ctx context.Context, options []TaskOption) (Batch, error) {
 		encoded, err := convert(payloads, p.of("pool.enqueue_batch").Encode)
@@ -829,8 +835,8 @@ func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, t
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
-//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to
+//     RetryAfterMax, and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -851,6 +857,8 @@ func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, t
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
+//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 //   - [ThenPriority]: the Priority of the last task. Default: that of the batch.
 //   - [ThenVersion]: the Version of the last task. Default: that of the batch.
 //   - [ThenKey]: the Key of the last task. Default: none.
@@ -904,7 +912,7 @@ func (p *Pool[T]) Fail(ctx context.Context, token string, reason string) error {
 //   - [TaskID]: its id. If it is started again with the same id, it is the same resident. Default: a random id.
 //   - [Tenant]: the tenant, such as a customer, that it belongs to. Default: none.
 //   - [RetryAfter]: the pause before its handler starts again after its first failure. It doubles with each failure, up to
-//     5 minutes. Default: 1 s.
+//     RetryAfterMax. Default: 1 s.
 //   - [Moving]: when it may move to another worker because workers have joined: always (Always, the default: its handler
 //     gets no more messages), while it waits for a message (Idle), or never (Never). When its worker closes, it moves in
 //     any case.
@@ -913,6 +921,7 @@ func (p *Pool[T]) Fail(ctx context.Context, token string, reason string) error {
 //     not served in order. Default: it fails at once.
 //   - [WaitForStart]: how long the call waits for a worker to start it; WaitReady of its task also waits for its handler.
 //     After a timeout it is still stored, and starts later. Default: the call returns as soon as it is stored.
+//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
 func (p *Pool[T]) Dispatch(ctx context.Context, kind string, key string, payload T, options ...DispatchOption) (*Task[T], error) {
 	encoded, err := p.of("pool.dispatch").Encode(payload)
 	if err != nil {
@@ -1028,8 +1037,8 @@ func (p *Pool[T]) Stop(ctx context.Context, key string, options ...TenantOption)
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
-//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to
+//     RetryAfterMax, and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -1050,6 +1059,8 @@ func (p *Pool[T]) Stop(ctx context.Context, key string, options ...TenantOption)
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
+//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 //   - [Cron]: a cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for
 //     seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily" or "@every
 //     90s".
@@ -1227,8 +1238,8 @@ func (p *Pool[T]) Shutdown(ctx context.Context) error {
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
-//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to
+//     RetryAfterMax, and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -1249,6 +1260,8 @@ func (p *Pool[T]) Shutdown(ctx context.Context) error {
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
+//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func (p *Pool[T]) EnqueueStatement(ctx context.Context, kind string, payload T, options ...TaskOption) (Statement, error) {
 	add := func(ctx context.Context, options []TaskOption) (Statement, error) {
 		encoded, err := p.of("pool.enqueue_statement").Encode(payload)
@@ -1365,10 +1378,12 @@ func (p *Pool[T]) Workers(ctx context.Context) ([]WorkerInfo, error) {
 //   - [KeepDeadFor]: how long it keeps dead letters. Default: 14 days.
 //   - [MaxBlocked]: how long a handler may block the thread that calls all handlers, before other workers take over. This
 //     worker joins again when it is free. Default: 10 min.
-//   - [Defaults]: defaults for the tasks of some kinds, by kind: Retries, RetryAfter, TimeLimit, KeepResult,
-//     KeepCheckpoints and CancelOnStop. They apply whichever program adds a task, unless it gives its own.
+//   - [Defaults]: defaults for the tasks of some kinds, by kind, such as Retries, TimeLimit, Compensates and OnDead. They
+//     apply whichever program adds a task, unless it gives its own.
 //   - [KeepIDsFor]: how long after its end a task with a TaskID is kept however many others end, so that the id protects
 //     against repeats. A shorter KeepDoneFor or KeepDeadFor comes first. Default: 10 min.
+//   - [KeepRecordBytes]: how many bytes the whole pool keeps of the inputs and checkpoints of finished tasks; the oldest
+//     records go first. Default: what is stored. That is 64 MiB for a new pool, and 0 for one from before release 0.4.0.
 func (p *Pool[T]) Work(ctx context.Context, handlers map[string]TaskHandler[T], options ...WorkOption) (*Worker, error) {
 	return p.work(ctx, "pool.work", p.handleThrough(handlers), named(options))
 }
@@ -1553,6 +1568,69 @@ func (p *Pool[T]) Drain(ctx context.Context, worker string) error {
 	return tell(ctx, p.handle, "pool.drain", worker)
 }
 
+// EnqueueAndNotify sends a message to the mailbox Name of the task with this TaskID, and adds that task in the same
+// step if it does not exist. One that is done or cancelled is replaced.
+//
+// Errors: [ErrInvalid] without a TaskID, or with Unique or After; [ErrConflict] if the task is a dead letter; those of
+// Enqueue.
+// Consistency: a task that ends without this message begins again with it.
+// Cost: one round trip; four to replace a task.
+//
+// Options:
+//   - [TaskID]: its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one:
+//     a random id.
+//   - [Key]: tasks of a tenant with the same key run one after the other, in the order in which they were added, on the
+//     key's worker. Default: none.
+//   - [AtOnce]: how many tasks of its key may run at the same time. Default: 1.
+//   - [Tenant]: the tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+//   - [Priority]: the priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of
+//     waiting. Default: 0, or for the child of a durable function that of its parent.
+//   - [Delay]: how long to wait before it may start. Default: no delay.
+//   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
+//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
+//     handler: see TimeLimit. Default: no limit.
+//   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
+//     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
+//   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to
+//     RetryAfterMax, and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
+//   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
+//     Default: none.
+//   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
+//   - [UniqueFor]: how long its Unique name stays taken from now on, whether the task has ended or not. Default: until it
+//     has ended.
+//   - [Debounce]: how long it waits for another task of its kind with its Unique name. That one is not refused: it replaces
+//     the payload and the options, and the wait begins again. Default: it does not wait.
+//   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
+//   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
+//     Default: it is given up, and they continue.
+//   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
+//   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
+//     not served in order. Default: it fails at once.
+//   - [After]: the ids of tasks that have to be done first. Its handler gets their Results. Default: none.
+//   - [Moving]: it matters only for residents: a running task never moves because workers join or leave.
+//   - [AnyWorker]: its Key only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+//   - [Header]: names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB.
+//     Default: none.
+//   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
+//     says, or yes.
+//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+func (p *Pool[T]) EnqueueAndNotify(ctx context.Context, kind string, payload T, name string, message T, options ...TaskOption) (*Task[T], error) {
+	add := func(ctx context.Context, options []TaskOption) (*Task[T], error) {
+		encoded, err := p.of("pool.enqueue_and_notify").Encode(payload)
+		if err != nil {
+			return nil, err
+		}
+		messageEncoded, err := p.of("pool.enqueue_and_notify").Encode(message)
+		if err != nil {
+			return nil, err
+		}
+		return do(ctx, p.handle, "pool.enqueue_and_notify", p.readTask, kind, encoded, name, messageEncoded, named(options))
+	}
+	return addThrough(ctx, p.middleware(), EnqueueRequest[T]{kind, []T{payload}, options}, add)
+}
+
 // ID returns its id, the same in all programs.
 func (t *Task[T]) ID() string {
 	return local(t.handle, "task.id", (*answer).text)
@@ -1592,7 +1670,7 @@ func (t *Task[T]) WaitReady(ctx context.Context, within time.Duration) error {
 
 // Payload returns its payload, for example to export or correct a task that was given up.
 //
-// Errors: [ErrNotFound] if it is done: then only its result is kept.
+// Errors: [ErrNotFound] if it is done, and its record is not kept: see KeepRecordBytes.
 func (t *Task[T]) Payload(ctx context.Context) (T, error) {
 	reply, err := do(ctx, t.handle, "task.payload", readReply)
 	if err != nil {
@@ -1698,13 +1776,63 @@ func (t *Task[T]) SignalStatement(name string, value T) (Statement, error) {
 	return do(context.Background(), t.handle, "task.signal_statement", readStatement, name, encoded)
 }
 
-// Checkpoints returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
-// KeepCheckpoints.
+// Checkpoints returns its checkpoints, oldest first. A task that is done or cancelled has them while its record is
+// kept: see KeepRecordBytes.
 //
 // Errors: [ErrNotFound] if it has ended long ago; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: three round trips, and one more for every 125 checkpoints.
 func (t *Task[T]) Checkpoints(ctx context.Context) ([]CheckpointInfo, error) {
 	return do(ctx, t.handle, "task.checkpoints", all(readCheckpointInfo))
+}
+
+// Notify sends a message to the mailbox of this name. Its handler gets all messages of a mailbox in order, each once:
+// see NextMessage.
+//
+// Errors: [ErrConflict] if the task has ended; [ErrLimited] above the limits of checkpoints; [ErrNotFound],
+// [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Consistency: when this returns, the message is stored with the task.
+// Cost: one round trip.
+func (t *Task[T]) Notify(ctx context.Context, name string, value T) error {
+	encoded, err := t.of("task.notify").Encode(value)
+	if err != nil {
+		return err
+	}
+	return tell(ctx, t.handle, "task.notify", name, encoded)
+}
+
+// Ask sends a request to the mailbox of this name, and waits for the answer, at most for the time Within.
+//
+// Errors: as Notify; [ErrNotFound] also if it gives no answer; [ErrTimeout] if no answer came in time: the task may
+// still process the request then.
+// Cost: as Notify, and the time of the handler.
+func (t *Task[T]) Ask(ctx context.Context, name string, value T, within time.Duration) (T, error) {
+	encoded, err := t.of("task.ask").Encode(value)
+	if err != nil {
+		return *new(T), err
+	}
+	reply, err := do(ctx, t.handle, "task.ask", readReply, name, encoded, within)
+	if err != nil {
+		return *new(T), err
+	}
+	return t.of("task.ask").Decode(reply)
+}
+
+// RunAgain adds a new task with the kind, payload, tenant, key, priority, retries and headers of this one, and returns
+// its id. All its steps run again, with new tokens.
+//
+// Errors: [ErrConflict] if this one has not ended, is a resident, or has followed other tasks; [ErrNotFound] if its
+// record is not kept; [ErrLimited], [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Cost: three round trips.
+func (t *Task[T]) RunAgain(ctx context.Context) (string, error) {
+	return do(ctx, t.handle, "task.run_again", (*answer).text)
+}
+
+// PlanResume says what Resume would run again with these options, and changes nothing.
+//
+// Errors: as Resume.
+// Cost: about five round trips, and as many for each parent.
+func (t *Task[T]) PlanResume(ctx context.Context, options ResumeOptions) (ResumePlan, error) {
+	return do(ctx, t.handle, "task.plan_resume", readResumePlan, options.record())
 }
 
 // WatchProgress yields the progress that its handler reports, until the task has ended: see NextProgress.
@@ -2887,8 +3015,8 @@ func (j *Job[T]) Log(ctx context.Context, text string) error {
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
-//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to
+//     RetryAfterMax, and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -2909,6 +3037,8 @@ func (j *Job[T]) Log(ctx context.Context, text string) error {
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
+//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func (j *Job[T]) Enqueue(ctx context.Context, kind string, payload T, options ...TaskOption) (string, error) {
 	add := func(ctx context.Context, options []TaskOption) (string, error) {
 		encoded, err := j.of("job.enqueue").Encode(payload)
@@ -3072,7 +3202,7 @@ func (j *Job[T]) First(ctx context.Context, name string, among []string, options
 
 // Start adds a child task, once for all runs, and returns its id. It has the tenant, the priority and the headers of
 // this task, unless the options name them. A child that no other task waits for is cancelled when this task is done or
-// cancelled.
+// cancelled, unless it is Detached.
 //
 // Errors: those of the pool's Enqueue, where each run gets a [ErrConflict] again; [ErrInvalid] for a child with the key
 // of this task.
@@ -3094,8 +3224,8 @@ func (j *Job[T]) First(ctx context.Context, name string, among []string, options
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
-//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
-//     and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
+//   - [RetryAfter]: the pause after the first failure, and the shortest one. It doubles with each failure, up to
+//     RetryAfterMax, and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 //   - [Unique]: a unique name: until this task has ended, another task of its tenant with the same name is refused.
 //     Default: none.
 //   - [UniqueUntilStart]: its Unique name is free again as soon as it starts. Default: when it has ended.
@@ -3116,6 +3246,8 @@ func (j *Job[T]) First(ctx context.Context, name string, among []string, options
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
+//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func (j *Job[T]) Start(ctx context.Context, name string, kind string, payload T, options ...TaskOption) (string, error) {
 	add := func(ctx context.Context, options []TaskOption) (string, error) {
 		encoded, err := j.of("job.start").Encode(payload)
@@ -3150,6 +3282,46 @@ func (j *Job[T]) Again(payload T) error {
 		return err
 	}
 	return tell(context.Background(), j.handle, "job.again", encoded)
+}
+
+// NextMessage waits for the next message in the mailbox of this name, and returns it; nothing if the timeout is over
+// first. Meanwhile the task is suspended, as in Sleep.
+//
+// Errors: as Sleep.
+// Consistency: all runs get the same messages and time-outs.
+// Cost: a checkpoint, and another for a timeout.
+func (j *Job[T]) NextMessage(ctx context.Context, name string, options SignalOptions) (T, bool, error) {
+	reply, err := waitFor(ctx, j.handle, "job.next_message", readReply, name, options.record())
+	if err != nil || reply == nil {
+		return *new(T), false, err
+	}
+	value, err := j.of("job.next_message").Decode(reply)
+	return value, true, err
+}
+
+// DeadLetter returns the dead letter for which OnDead has added this task, as it was at its death.
+//
+// Errors: [ErrInvalid] for any other task; [ErrFenced] if this run is over.
+// Cost: two round trips.
+func (j *Job[T]) DeadLetter(ctx context.Context) (TaskInfo, error) {
+	return do(ctx, j.handle, "job.dead_letter", readTaskInfo)
+}
+
+// AnswerTo answers the last message of this mailbox, if its sender has asked. Otherwise it does nothing.
+//
+// Errors: [ErrInvalid] above max_value, and before the first message of that mailbox.
+func (j *Job[T]) AnswerTo(name string, answer T) error {
+	encoded, err := j.of("job.answer_to").Encode(answer)
+	if err != nil {
+		return err
+	}
+	return tell(context.Background(), j.handle, "job.answer_to", name, encoded)
+}
+
+// CancelCause why a task that Compensates ends, once a call has failed for that reason: "cancelled" or "expired".
+// Otherwise it is empty.
+func (j *Job[T]) CancelCause() string {
+	return local(j.handle, "job.cancel_cause", (*answer).text)
 }
 
 // Messages yields the messages to a resident, until it has to end here: see [Job.Receive].
@@ -3202,6 +3374,15 @@ func (k TaskKind[P, R]) Enqueue(ctx context.Context, pool *Pool[any], payload P,
 // Dispatch does [Pool.Dispatch] for this kind. The task has the type of the result: for its payload, use [Pool.Task].
 func (k TaskKind[P, R]) Dispatch(ctx context.Context, pool *Pool[any], key string, payload P, options ...DispatchOption) (*Task[R], error) {
 	task, err := pool.Dispatch(ctx, k.Name, key, payload, options...)
+	if err != nil {
+		return nil, err
+	}
+	return &Task[R]{coded[R]{task.handle, jsonLike[R](pool.codec)}}, nil
+}
+
+// EnqueueAndNotify does [Pool.EnqueueAndNotify] for this kind. The task has the type of the result: for its payload, use [Pool.Task].
+func (k TaskKind[P, R]) EnqueueAndNotify(ctx context.Context, pool *Pool[any], payload P, name string, message P, options ...TaskOption) (*Task[R], error) {
+	task, err := pool.EnqueueAndNotify(ctx, k.Name, payload, name, message, options...)
 	if err != nil {
 		return nil, err
 	}

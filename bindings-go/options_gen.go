@@ -309,6 +309,47 @@ func (o KeepOptions) record() *record {
 	return given
 }
 
+// KindOptions: defaults for the tasks of a kind, whichever program adds them. The options of a task come first.
+type KindOptions struct {
+
+	// Retries: how often a task is retried after a failure. Default: 5.
+	Retries int
+	// RetryAfter: the pause after the first failure. Default: 1 s.
+	RetryAfter time.Duration
+	// TimeLimit: how long one attempt may run. Default: no limit.
+	TimeLimit time.Duration
+	// KeepResult: whether results are kept. Default: yes.
+	KeepResult bool
+	// KeepCheckpoints: the checkpoints of a task stay when it is done or cancelled, for as long as the task is kept.
+	KeepCheckpoints bool
+	// CancelOnStop: the handler of a resident is cancelled as soon as the resident is stopped or moves, and has the Grace
+	// to clean up. One that receives messages gets its last ones first. Whatever it returns then, a stopped resident is
+	// done, and one that moves starts elsewhere.
+	CancelOnStop bool
+	// RetryAfterMax: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+	RetryAfterMax time.Duration
+	// Compensates: a cancel or an expiry reaches the handler as a [ErrConflict] of its waits, or of its next step. It may
+	// then run more steps, to undo earlier ones. The task ends when the handler returns, or fails with that error.
+	Compensates bool
+	// OnDead: the kind of a task that is added for each dead letter, with its payload, version, tenant and headers. Empty
+	// text ends that. Default: what a worker has stored before.
+	OnDead *string
+}
+
+func (o KindOptions) record() *record {
+	given := new(record)
+	given.add("retries", unless(o.Retries, 0))
+	given.add("retry_after", unless(o.RetryAfter, 0))
+	given.add("time_limit", unless(o.TimeLimit, 0))
+	given.add("keep_result", unless(o.KeepResult, false))
+	given.add("keep_checkpoints", unless(o.KeepCheckpoints, false))
+	given.add("cancel_on_stop", unless(o.CancelOnStop, false))
+	given.add("retry_after_max", unless(o.RetryAfterMax, 0))
+	given.add("compensates", unless(o.Compensates, false))
+	given.add("on_dead", pointee(o.OnDead))
+	return given
+}
+
 // LimiterOptions: options of a rate limiter.
 type LimiterOptions struct {
 
@@ -459,7 +500,8 @@ func (o RedriveOptions) record() *record {
 	return given
 }
 
-// ResumeOptions: which checkpoints a resumed task forgets, so that their calls are made again. Default: it keeps all.
+// ResumeOptions: which checkpoints a resumed task forgets, so that their calls are made again. Default: only failed
+// ones are.
 type ResumeOptions struct {
 
 	// Forget: it forgets these.
@@ -999,8 +1041,8 @@ func TimeLimit(d time.Duration) TaskOption { return option{"time_limit", d} }
 // Retries: how often it is retried after a failure. Default: as its kind says, or 5.
 func Retries(n int) TaskOption { return option{"retries", n} }
 
-// RetryAfter: the pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
-// and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
+// RetryAfter: the pause after the first failure, and the shortest one. It doubles with each failure, up to
+// RetryAfterMax, and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
 func RetryAfter(d time.Duration) JobOption { return option{"retry_after", d} }
 
 // Unique: a unique name: until this task has ended, another task of its tenant with the same name is refused. Default:
@@ -1044,6 +1086,12 @@ func AnyWorker() TaskOption { return option{"any_worker", true} }
 // KeepResult: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 // says, or yes.
 func KeepResult(keep bool) TaskOption { return option{"keep_result", keep} }
+
+// RetryAfterMax: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+func RetryAfterMax(d time.Duration) JobOption { return option{"retry_after_max", d} }
+
+// Detached: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+func Detached() TaskOption { return option{"detached", true} }
 
 // ThenPriority: the Priority of the last task. Default: that of the batch.
 func ThenPriority(n int) ThenOption { return option{"then_priority", n} }
@@ -1161,6 +1209,10 @@ func MaxBlocked(d time.Duration) WorkOption { return option{"max_blocked", d} }
 // KeepIDsFor: how long after its end a task with a TaskID is kept however many others end, so that the id protects
 // against repeats. A shorter KeepDoneFor or KeepDeadFor comes first. Default: 10 min.
 func KeepIDsFor(d time.Duration) WorkOption { return option{"keep_ids_for", d} }
+
+// KeepRecordBytes: how many bytes the whole pool keeps of the inputs and checkpoints of finished tasks; the oldest
+// records go first. Default: what is stored. That is 64 MiB for a new pool, and 0 for one from before release 0.4.0.
+func KeepRecordBytes(n int) WorkOption { return option{"keep_record_bytes", n} }
 
 // Copies: on how many peers each key of a store is kept, up to the "copies" of the ring, which is the default. Stores
 // of one name with different numbers have no keys in common.

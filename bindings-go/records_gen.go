@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "efc294e39bd58c9b"
+var schema = "00516ebdc69359ee"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -625,7 +625,8 @@ func readBlockedTasks(a *answer) (r BlockedTasks) {
 type BulkResult struct {
 	// Matched: how many tasks have matched in this call.
 	Matched uint64
-	// Changed: how many of them were changed. The others had changed meanwhile, or their unique name was taken.
+	// Changed: how many of them were changed. The others had changed meanwhile, their unique name was taken, or their
+	// workflow had gone on without them.
 	Changed uint64
 	// Scanned: how many tasks were looked at, with the earlier calls.
 	Scanned uint64
@@ -1438,6 +1439,9 @@ type PoolInfo struct {
 	// Unexamined: how many tasks Blocked and the ages may leave out. It is 0 unless more than 10,000 run, or wait for their
 	// key, for other tasks, for a timer or among other priorities.
 	Unexamined uint64
+	// OnDeadBacklog: how many dead letters have waited for over a minute for OnDead. That needs a worker of release 0.4.0
+	// or later.
+	OnDeadBacklog uint64
 }
 
 func readPoolInfo(a *answer) (r PoolInfo) {
@@ -1452,6 +1456,7 @@ func readPoolInfo(a *answer) (r PoolInfo) {
 	r.Waiting = all(readWaitingTasks)(a)
 	r.Blocked = all(readBlockedTasks)(a)
 	r.Unexamined = a.u64()
+	r.OnDeadBacklog = a.u64()
 	return r
 }
 
@@ -1567,6 +1572,29 @@ func readRedriven(a *answer) (r Redriven) {
 	r.Sent = a.u64()
 	r.Gone = a.u64()
 	r.More = a.flag()
+	return r
+}
+
+// ResumePlan is what a [resume](Task::resume_with) would do, by the names of checkpoints.
+type ResumePlan struct {
+	// Retried: the steps and children that have failed, and run again.
+	Retried []string
+	// Repeated: those that may have had their effect, and run again because they are forgotten.
+	Repeated []string
+	// Obstacle: why the task will fail in the same way, unless its code has changed; and what to do instead.
+	Obstacle string
+	// Risk: why the task as a whole may repeat an effect.
+	Risk string
+}
+
+func readResumePlan(a *answer) (r ResumePlan) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Retried = all((*answer).text)(a)
+	r.Repeated = all((*answer).text)(a)
+	r.Obstacle = a.text()
+	r.Risk = a.text()
 	return r
 }
 
@@ -2035,6 +2063,8 @@ type TaskInfo struct {
 	Size int
 	// Cancelling: whether it was cancelled, and its handler has not returned yet.
 	Cancelling bool
+	// Parent: the id of the task that has started it as a child, or for whose death it was added.
+	Parent string
 }
 
 func readTaskInfo(a *answer) (r TaskInfo) {
@@ -2061,6 +2091,7 @@ func readTaskInfo(a *answer) (r TaskInfo) {
 	r.Ended = a.time()
 	r.Size = int(a.u64())
 	r.Cancelling = a.flag()
+	r.Parent = a.text()
 	return r
 }
 

@@ -344,6 +344,12 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "pool.trigger", writes: true, local: false, begin: pool_trigger }
         }
         "pool.drain" => &Operation { name: "pool.drain", writes: true, local: false, begin: pool_drain },
+        "pool.enqueue_and_notify" => &Operation {
+            name: "pool.enqueue_and_notify",
+            writes: true,
+            local: false,
+            begin: pool_enqueue_and_notify,
+        },
         "task.id" => &Operation { name: "task.id", writes: false, local: false, begin: task_id },
         "task.is_new" => &Operation { name: "task.is_new", writes: false, local: false, begin: task_is_new },
         "task.info" => &Operation { name: "task.info", writes: false, local: false, begin: task_info },
@@ -383,6 +389,14 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         },
         "task.checkpoints" => {
             &Operation { name: "task.checkpoints", writes: false, local: false, begin: task_checkpoints }
+        }
+        "task.notify" => &Operation { name: "task.notify", writes: true, local: false, begin: task_notify },
+        "task.ask" => &Operation { name: "task.ask", writes: true, local: false, begin: task_ask },
+        "task.run_again" => {
+            &Operation { name: "task.run_again", writes: true, local: false, begin: task_run_again }
+        }
+        "task.plan_resume" => {
+            &Operation { name: "task.plan_resume", writes: false, local: false, begin: task_plan_resume }
         }
         "ring.store" => &Operation { name: "ring.store", writes: false, local: false, begin: ring_store },
         "ring.dashboard" => {
@@ -784,6 +798,24 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "job.check_timeout", writes: false, local: true, begin: job_check_timeout }
         }
         "job.adopt" => &Operation { name: "job.adopt", writes: false, local: true, begin: job_adopt },
+        "job.next_message" => {
+            &Operation { name: "job.next_message", writes: true, local: false, begin: job_next_message }
+        }
+        "job.dead_letter" => {
+            &Operation { name: "job.dead_letter", writes: false, local: false, begin: job_dead_letter }
+        }
+        "job.answer_to" => {
+            &Operation { name: "job.answer_to", writes: false, local: true, begin: job_answer_to }
+        }
+        "job.cancel_cause" => {
+            &Operation { name: "job.cancel_cause", writes: false, local: true, begin: job_cancel_cause }
+        }
+        "job.set_backoff" => {
+            &Operation { name: "job.set_backoff", writes: false, local: true, begin: job_set_backoff }
+        }
+        "job.stored_error" => {
+            &Operation { name: "job.stored_error", writes: false, local: true, begin: job_stored_error }
+        }
         "worker.wait" => &Operation { name: "worker.wait", writes: false, local: false, begin: worker_wait },
         "worker.next_round" => {
             &Operation { name: "worker.next_round", writes: false, local: false, begin: worker_next_round }
@@ -810,6 +842,9 @@ pub const OPERATIONS_ADDING_WORK: &[&str] = &[
     "pool.enqueue_batch_with",
     "pool.dispatch",
     "pool.notify",
+    "pool.enqueue_and_notify",
+    "task.notify",
+    "task.run_again",
 ];
 
 fn open(_: &Object, args: &mut Args) -> Result<Begun> {
@@ -1689,6 +1724,16 @@ fn pool_drain(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(waits(on.drain(worker)))
 }
 
+fn pool_enqueue_and_notify(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    let kind = args.take("the kind")?;
+    let payload = args.take("the payload")?;
+    let name = args.take("the name")?;
+    let message = args.take("the message")?;
+    let options = args.options()?;
+    Ok(waits(on.enqueue_and_notify(kind, payload, name, message, options)))
+}
+
 fn task_id(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Task = target(on)?;
     Ok(Begun::Ready(on.id()?.into()))
@@ -1792,6 +1837,32 @@ fn task_signal_statement(on: &Object, args: &mut Args) -> Result<Begun> {
 fn task_checkpoints(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Task = target(on)?;
     Ok(waits(on.checkpoints()))
+}
+
+fn task_notify(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    let name = args.take("the name")?;
+    let value = args.take("the value")?;
+    Ok(waits(on.notify(name, value)))
+}
+
+fn task_ask(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    let name = args.take("the name")?;
+    let value = args.take("the value")?;
+    let within = args.take("within")?;
+    Ok(waits(on.ask(name, value, within)))
+}
+
+fn task_run_again(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    Ok(waits(on.run_again()))
+}
+
+fn task_plan_resume(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    let options = args.options()?;
+    Ok(waits(on.plan_resume(options)))
 }
 
 fn ring_store(on: &Object, args: &mut Args) -> Result<Begun> {
@@ -2874,6 +2945,43 @@ fn job_adopt(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(Begun::Ready(on.adopt(id)?.into()))
 }
 
+fn job_next_message(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let options = args.options()?;
+    Ok(waits(on.next_message(name, options)))
+}
+
+fn job_dead_letter(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(waits(on.dead_letter()))
+}
+
+fn job_answer_to(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let answer = args.take("the answer")?;
+    Ok(Begun::Ready(on.answer_to(name, answer)?.into()))
+}
+
+fn job_cancel_cause(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.cancel_cause()?.into()))
+}
+
+fn job_set_backoff(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let options = args.options()?;
+    Ok(Begun::Ready(on.set_backoff(name, options)?.into()))
+}
+
+fn job_stored_error(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(Begun::Ready(on.stored_error(name)?.into()))
+}
+
 fn worker_wait(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Worker = target(on)?;
     Ok(waits(on.wait()))
@@ -3001,6 +3109,8 @@ impl Options for api::ChildOptions {
         ("any_worker", None),
         ("headers", None),
         ("keep_result", None),
+        ("retry_after_max", None),
+        ("detached", None),
         ("timeout", None),
     ];
 
@@ -3104,6 +3214,7 @@ impl Options for api::DispatchOptions {
         ("version", None),
         ("wait_for_room", None),
         ("wait_for_start", None),
+        ("retry_after_max", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3115,6 +3226,7 @@ impl Options for api::DispatchOptions {
             version: args.option("version")?,
             wait_for_room: args.option("wait_for_room")?,
             wait_for_start: args.option("wait_for_start")?,
+            retry_after_max: args.option("retry_after_max")?,
         })
     }
 }
@@ -3301,6 +3413,9 @@ impl Options for api::KindOptions {
         ("keep_result", None),
         ("keep_checkpoints", None),
         ("cancel_on_stop", None),
+        ("retry_after_max", None),
+        ("compensates", None),
+        ("on_dead", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3311,6 +3426,9 @@ impl Options for api::KindOptions {
             keep_result: args.option("keep_result")?,
             keep_checkpoints: args.option("keep_checkpoints")?,
             cancel_on_stop: args.option("cancel_on_stop")?,
+            retry_after_max: args.option("retry_after_max")?,
+            compensates: args.option("compensates")?,
+            on_dead: args.option("on_dead")?,
         })
     }
 }
@@ -3675,6 +3793,8 @@ impl Options for api::ScheduleOptions {
         ("any_worker", None),
         ("headers", None),
         ("keep_result", None),
+        ("retry_after_max", None),
+        ("detached", None),
         ("cron", None),
         ("zone", None),
         ("skip_missing_hour", None),
@@ -3875,6 +3995,8 @@ impl Options for api::TaskOptions {
         ("any_worker", None),
         ("headers", None),
         ("keep_result", None),
+        ("retry_after_max", None),
+        ("detached", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3903,6 +4025,8 @@ impl Options for api::TaskOptions {
             any_worker: args.option("any_worker")?,
             headers: args.option("headers")?,
             keep_result: args.option("keep_result")?,
+            retry_after_max: args.option("retry_after_max")?,
+            detached: args.option("detached")?,
         })
     }
 }
@@ -3941,6 +4065,8 @@ impl Options for api::ThenOptions {
         ("any_worker", None),
         ("headers", None),
         ("keep_result", None),
+        ("retry_after_max", None),
+        ("detached", None),
         ("then_priority", None),
         ("then_version", None),
         ("then_key", None),
@@ -4015,6 +4141,7 @@ impl Options for api::WorkOptions {
         ("max_blocked", None),
         ("defaults", None),
         ("keep_ids_for", None),
+        ("keep_record_bytes", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -4031,6 +4158,7 @@ impl Options for api::WorkOptions {
             max_blocked: args.option("max_blocked")?,
             defaults: args.option("defaults")?,
             keep_ids_for: args.option("keep_ids_for")?,
+            keep_record_bytes: args.option("keep_record_bytes")?,
         })
     }
 }
@@ -4507,6 +4635,7 @@ impl From<ponos::pool::PoolInfo> for Plain {
             Self::List(of.waiting.into_iter().map(Into::into).collect()),
             Self::List(of.blocked.into_iter().map(Into::into).collect()),
             of.unexamined.into(),
+            of.on_dead_backlog.into(),
         ])
     }
 }
@@ -4552,6 +4681,17 @@ impl From<api::Reconciled> for Plain {
 impl From<ponos::stream::Redriven> for Plain {
     fn from(of: ponos::stream::Redriven) -> Self {
         Self::List(vec![of.sent.into(), of.gone.into(), of.more.into()])
+    }
+}
+
+impl From<ponos::pool::ResumePlan> for Plain {
+    fn from(of: ponos::pool::ResumePlan) -> Self {
+        Self::List(vec![
+            Self::List(of.retried.into_iter().map(Into::into).collect()),
+            Self::List(of.repeated.into_iter().map(Into::into).collect()),
+            of.obstacle.into(),
+            of.risk.into(),
+        ])
     }
 }
 
@@ -4731,6 +4871,7 @@ impl From<api::TaskInfo> for Plain {
             of.ended.into(),
             of.size.into(),
             of.cancelling.into(),
+            of.parent.into(),
         ])
     }
 }

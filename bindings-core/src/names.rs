@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "efc294e39bd58c9b";
+pub(crate) const SCHEMA: &str = "00516ebdc69359ee";
 
 /// The options whose names in Go are more than a change of case.
 pub(crate) const GO_NAMES: &[(&str, &str)] = &[
@@ -39,6 +39,7 @@ pub(crate) const TIMES: &[&str] = &[
     "max_wait",
     "period",
     "retry_after",
+    "retry_after_max",
     "sliding_ttl",
     "then_delay",
     "then_expires",
@@ -64,6 +65,7 @@ pub(crate) const NAMES: &[&str] = &[
     "burst",
     "cancel_on_stop",
     "catch_up",
+    "compensates",
     "concurrency",
     "copies",
     "cost",
@@ -73,6 +75,7 @@ pub(crate) const NAMES: &[&str] = &[
     "declared_by",
     "dedup_id",
     "defaults",
+    "detached",
     "dry_run",
     "error",
     "error_pattern",
@@ -99,6 +102,7 @@ pub(crate) const NAMES: &[&str] = &[
     "keep_checkpoints",
     "keep_dead",
     "keep_done",
+    "keep_record_bytes",
     "keep_result",
     "key",
     "kind",
@@ -117,6 +121,7 @@ pub(crate) const NAMES: &[&str] = &[
     "moves",
     "not_before",
     "old_secret",
+    "on_dead",
     "order",
     "ordered",
     "overlap",

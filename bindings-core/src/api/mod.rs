@@ -86,7 +86,7 @@
 
 pub use ponos::pool::{
     Backlog, BlockedTasks, CatchUp, CheckpointInfo, ErrorGroup, LogLine, Moves, Overlap, PoolSample,
-    ScheduleRun, TaskLog, WaitingTasks,
+    ResumePlan, ScheduleRun, TaskLog, WaitingTasks,
 };
 pub use ponos::ring::RingStatus;
 pub use ponos::stream::{
@@ -170,6 +170,7 @@ mod tools;
 mod txn;
 mod worker;
 mod worker_durable;
+mod workflow;
 
 pub use client::{Client, DestroyOptions, Log, OpenOptions, open, pause, schema, version};
 pub use client_operator::{ImportOptions, MapEntry, MapInfo, MapPage, MapSetOptions, ScanOptions};

@@ -69,7 +69,7 @@ pub struct TaskOptions {
     pub time_limit: Option<Duration>,
     /// How often it is retried after a failure. Default: as its kind says, or 5.
     pub retries: Option<u32>,
-    /// The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of
+    /// The pause after the first failure, and the shortest one. It doubles with each failure, up to `retry_after_max`, and a random part of
     /// up to a half is taken off. Default: as its kind says, or 1 s.
     #[cfg_attr(apigen, go_option = "JobOption")]
     pub retry_after: Option<Duration>,
@@ -107,6 +107,11 @@ pub struct TaskOptions {
     /// Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
     #[cfg_attr(apigen, zero_matters)]
     pub keep_result: Option<bool>,
+    /// The longest pause after a failure. Default: 5 min, or `retry_after` if that is longer.
+    #[cfg_attr(apigen, go_option = "JobOption")]
+    pub retry_after_max: Option<Duration>,
+    /// As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+    pub detached: bool,
 }
 
 /// Defaults for the tasks of a kind, whichever program adds them. The options of a task come first.
@@ -127,6 +132,15 @@ pub struct KindOptions {
     /// to clean up. One that receives messages gets its last ones first. Whatever it returns then, a stopped
     /// resident is done, and one that moves starts elsewhere.
     pub cancel_on_stop: bool,
+    /// The longest pause after a failure. Default: 5 min, or `retry_after` if that is longer.
+    pub retry_after_max: Option<Duration>,
+    /// A cancel or an expiry reaches the handler as a `Conflict` of its waits, or of its next step. It may then run more steps, to undo
+    /// earlier ones. The task ends when the handler returns, or fails with that error.
+    pub compensates: bool,
+    /// The kind of a task that is added for each dead letter, with its payload, version, tenant and headers. Empty text ends that.
+    /// Default: what a worker has stored before.
+    #[cfg_attr(apigen, zero_matters)]
+    pub on_dead: Option<String>,
 }
 
 /// Options of a resident.
@@ -137,7 +151,7 @@ pub struct DispatchOptions {
     pub task_id: Option<String>,
     /// The tenant, such as a customer, that it belongs to. Default: none.
     pub tenant: Option<String>,
-    /// The pause before its handler starts again after its first failure. It doubles with each failure, up to 5 minutes. Default: 1 s.
+    /// The pause before its handler starts again after its first failure. It doubles with each failure, up to `retry_after_max`. Default: 1 s.
     pub retry_after: Option<Duration>,
     /// When it may move to another worker because workers have joined: always (`always`, the default: its handler gets no more messages),
     /// while it waits for a message (`idle`), or never (`never`). When its worker closes, it moves in any case.
@@ -151,6 +165,8 @@ pub struct DispatchOptions {
     /// After a timeout it is still stored, and starts later. Default: the call returns as
     /// soon as it is stored.
     pub wait_for_start: Option<Duration>,
+    /// The longest pause after a failure. Default: 5 min, or `retry_after` if that is longer.
+    pub retry_after_max: Option<Duration>,
 }
 
 /// Whose resident or schedule it is.
@@ -200,14 +216,17 @@ pub struct WorkOptions {
     /// How long a handler may block the thread that calls all handlers, before other workers take over. This worker joins again when it is
     /// free. Default: 10 min.
     pub max_blocked: Option<Duration>,
-    /// Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit`, `keep_result`, `keep_checkpoints` and
-    /// `cancel_on_stop`. They apply whichever
+    /// Defaults for the tasks of some kinds, by kind, such as `retries`, `time_limit`, `compensates` and `on_dead`. They apply whichever
     /// program adds a task, unless it gives its own.
     pub defaults: Defaults<KindOptions>,
     /// How long after its end a task with a `task_id` is kept however many others end, so that the id protects against repeats. A shorter
     /// `keep_done_for` or `keep_dead_for` comes first. Default: 10 min.
     #[cfg_attr(apigen, go_name = "KeepIDsFor")]
     pub keep_ids_for: Option<Duration>,
+    /// How many bytes the whole pool keeps of the inputs and checkpoints of finished tasks; the oldest records go first.
+    /// Default: what is stored. That is 64 MiB for a new pool, and 0 for one from before release 0.4.0.
+    #[cfg_attr(apigen, zero_matters)]
+    pub keep_record_bytes: Option<usize>,
 }
 
 /// The options of the tasks of a batch, and of the task that follows them. Its retries and its time limit are the `defaults` of its kind.
@@ -806,9 +825,10 @@ impl TaskOptions {
         if let Some(failures) = self.retries {
             options = options.retries(failures);
         }
-        if let Some(first) = self.retry_after {
-            options = options.backoff(first, longest_pause(first));
+        if let Some((first, longest)) = backoff(self.retry_after, self.retry_after_max)? {
+            options = options.backoff(first, longest);
         }
+        options.detached = self.detached;
         if self.park {
             options = options.park();
         }
@@ -853,28 +873,51 @@ impl ThenOptions {
     }
 }
 
-/// The longest pause before a retry, given the first one.
-fn longest_pause(first: Duration) -> Duration {
-    Duration::from_millis(ponos::pool::Retry::default().longest).max(first)
+/// The first and the longest pause before a retry, if one of them is given.
+pub(super) fn backoff(
+    first: Option<Duration>,
+    longest: Option<Duration>,
+) -> Result<Option<(Duration, Duration)>> {
+    let usual = ponos::pool::Retry::default();
+    match (first, longest) {
+        (None, None) => Ok(None),
+        (Some(first), None) => Ok(Some((first, Duration::from_millis(usual.longest).max(first)))),
+        (None, Some(longest)) => Ok(Some((Duration::from_millis(usual.first).min(longest), longest))),
+        (Some(first), Some(longest)) if first <= longest => Ok(Some((first, longest))),
+        (Some(first), Some(longest)) => Err(Error::invalid(format!(
+            "retry_after_max={longest:?} must not be shorter than retry_after={first:?}"
+        ))),
+    }
 }
 
 impl KindOptions {
-    fn core(&self) -> ponos::pool::KindOptions {
+    fn core(&self) -> Result<ponos::pool::KindOptions> {
         let mut options = ponos::pool::KindOptions::default();
         (options.retries, options.time_limit) = (self.retries, self.time_limit);
-        options.backoff = self.retry_after.map(|first| (first, longest_pause(first)));
+        options.backoff = backoff(self.retry_after, self.retry_after_max)?;
+        options.compensates = self.compensates;
+        options.on_dead.clone_from(&self.on_dead);
         options.keep_result = self.keep_result;
         options.keep_checkpoints = self.keep_checkpoints;
         options.cancel_on_stop = self.cancel_on_stop;
-        options
+        Ok(options)
     }
 }
 
 impl DispatchOptions {
     fn core(self) -> Result<ponos::pool::TaskOptions> {
-        let Self { task_id, tenant, retry_after, moves, version, wait_for_room, .. } = self;
-        TaskOptions { task_id, tenant, retry_after, moves, version, wait_for_room, ..TaskOptions::default() }
-            .core()
+        let Self { task_id, tenant, retry_after, retry_after_max, moves, version, wait_for_room, .. } = self;
+        TaskOptions {
+            task_id,
+            tenant,
+            retry_after,
+            retry_after_max,
+            moves,
+            version,
+            wait_for_room,
+            ..TaskOptions::default()
+        }
+        .core()
     }
 }
 
@@ -935,7 +978,7 @@ impl WorkOptions {
             let unknown = || {
                 Error::invalid(format!("there are defaults for the kind {}, but no handler", quoted(kind)))
             };
-            kinds.iter_mut().find(|(known, ..)| known == kind).ok_or_else(unknown)?.2 = defaults.core();
+            kinds.iter_mut().find(|(known, ..)| known == kind).ok_or_else(unknown)?.2 = defaults.core()?;
         }
         Ok(kinds)
     }
@@ -952,6 +995,7 @@ impl WorkOptions {
         options.keep_dead_for = self.keep_dead_for.unwrap_or(options.keep_dead_for);
         options.max_blocked = self.max_blocked.unwrap_or(options.max_blocked);
         options.keep_ids_for = self.keep_ids_for.unwrap_or(options.keep_ids_for);
+        options.keep_record_bytes = self.keep_record_bytes.map(|bytes| bytes as u64);
         options
     }
 }

@@ -65,7 +65,7 @@ impl Task {
 
     /// Returns its payload, for example to export or correct a task that was given up.
     ///
-    /// *Errors*: `NotFound` if it is done: then only its result is kept.
+    /// *Errors*: `NotFound` if it is done, and its record is not kept: see `keep_record_bytes`.
     pub async fn payload(self) -> Result<Value> {
         self.0.payload().await
     }
@@ -94,10 +94,14 @@ impl Task {
         self.0.cancel().await
     }
 
-    /// Starts it again after it was given up, parked or cancelled, with all its retries. If it is to forget checkpoints, it may also be
-    /// "waiting". A cancelled task has lost its checkpoints, and begins anew.
+    /// Starts it again after it was given up, parked or cancelled, with all its retries. With a failing step, or to forget
+    /// checkpoints, it may also be "waiting".
     ///
-    /// *Errors*: `Conflict` in another state, and for a cancelled task that is a resident, followed others or keeps its checkpoints; `Invalid` for the name of a checkpoint that it does not have.
+    /// Only what has failed runs again, down through its children. Then parents that have failed with it go on too. An error stays if the
+    /// handler has begun other steps after it. A cancelled task whose record is not kept begins anew.
+    ///
+    /// *Errors*: `Conflict` in another state, after a compensation, and for a cancelled task that is a resident or followed others;
+    /// `Invalid` for the name of a checkpoint that it does not have.
     #[cfg_attr(apigen, by_hand = "go")]
     pub async fn resume(self, options: ResumeOptions) -> Result<()> {
         self.0.resume_with(None, options.core()).await

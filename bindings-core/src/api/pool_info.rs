@@ -75,6 +75,8 @@ pub struct TaskInfo {
     pub size: usize,
     /// Whether it was cancelled, and its handler has not returned yet.
     pub cancelling: bool,
+    /// The id of the task that has started it as a child, or for whose death it was added.
+    pub parent: Option<String>,
 }
 
 impl TaskInfo {
@@ -100,6 +102,7 @@ impl TaskInfo {
             ended: info.ended,
             size: info.size,
             cancelling: info.cancelling,
+            parent: info.parent,
         }
     }
 }

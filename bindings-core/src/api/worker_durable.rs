@@ -30,7 +30,7 @@ pub struct ChildOptions {
     pub timeout: Option<Duration>,
 }
 
-/// Which checkpoints a resumed task forgets, so that their calls are made again. Default: it keeps all.
+/// Which checkpoints a resumed task forgets, so that their calls are made again. Default: only failed ones are.
 #[derive(Default)]
 pub struct ResumeOptions {
     /// It forgets these.
@@ -99,7 +99,7 @@ impl Job {
     }
 
     /// Adds a child task, once for all runs, and returns its id. It has the tenant, the priority and the headers of this task, unless the
-    /// options name them. A child that no other task waits for is cancelled when this task is done or cancelled.
+    /// options name them. A child that no other task waits for is cancelled when this task is done or cancelled, unless it is `detached`.
     ///
     /// *Errors*: those of the pool's `enqueue`, where each run gets a `Conflict` again; `Invalid` for a child with the key of this task.
     /// *Cost*: one round trip; none if it is stored.
@@ -173,8 +173,8 @@ impl Job {
         })
     }
 
-    /// Reports that the function has "returned" this result, has "timed_out", or has "failed" with this text and this JSON; or that its
-    /// result is "unencodable" with this text. Returns what the caller does next: "repeat" from `once` on, "return" the stored result, or
+    /// Reports that the function has "returned" this result, has "timed_out", or has "failed" or "failed_for_good" with this text and
+    /// this JSON; or that its result is "unencodable" with this text. Returns what the caller does next: "repeat" from `once` on, "return" the stored result, or
     /// "raise" the function's error.
     #[doc(hidden)]
     pub async fn end_once(
@@ -192,7 +192,7 @@ impl Job {
             _ => {
                 let error = text();
                 let detail = error_detail::encode(&error, &json.unwrap_or_default());
-                FunctionEnd::Failed { error, detail }
+                FunctionEnd::Failed { error, detail, is_permanent: outcome == "failed_for_good" }
             }
         };
         let word = match self.0.job()?.end_once(&name, end).await? {
@@ -292,7 +292,7 @@ impl Task {
 
 /// # Reads
 impl Task {
-    /// Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has `keep_checkpoints`.
+    /// Returns its checkpoints, oldest first. A task that is done or cancelled has them while its record is kept: see `keep_record_bytes`.
     ///
     /// *Errors*: `NotFound` if it has ended long ago; `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips, and one more for
     /// every 125 checkpoints.

@@ -1731,8 +1731,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
-     * or 1 s.
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -1759,6 +1759,10 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
      */
     public suspend fun enqueue(
         kind: String,
@@ -1787,6 +1791,8 @@ public class Pool<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
     ): Task<T> {
         val options = listOf<Any?>(
             taskId,
@@ -1813,6 +1819,8 @@ public class Pool<T : Any> internal constructor(
             anyWorker,
             headers.lower(),
             keepResult,
+            retryAfterMax,
+            detached,
         )
         val answer = handle.call("pool.enqueue", kind, codec.write(payload), options)
         return Task(answer.asHandle(), codec)
@@ -1841,8 +1849,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
-     * or 1 s.
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -1869,6 +1877,10 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
      */
     public suspend fun <P : Any, R : Any> enqueue(
         kind: TaskKind<P, R>,
@@ -1897,6 +1909,8 @@ public class Pool<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
     ): Task<R> =
         withCodec(kind.payload).enqueue(
             kind.name,
@@ -1925,6 +1939,8 @@ public class Pool<T : Any> internal constructor(
             anyWorker,
             headers,
             keepResult,
+            retryAfterMax,
+            detached,
         ).withCodec(kind.result)
 
     /**
@@ -1958,8 +1974,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
-     * or 1 s.
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -1986,6 +2002,10 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
      */
     public suspend fun enqueueMany(
         kind: String,
@@ -2014,6 +2034,8 @@ public class Pool<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
     ): Batch {
         val options = listOf<Any?>(
             taskId,
@@ -2040,6 +2062,8 @@ public class Pool<T : Any> internal constructor(
             anyWorker,
             headers.lower(),
             keepResult,
+            retryAfterMax,
+            detached,
         )
         val answer = handle.call("pool.enqueue_many", kind, payloads.map { codec.write(it) }, options)
         return answer.asBatch()
@@ -2074,8 +2098,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
-     * or 1 s.
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -2102,6 +2126,10 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
      */
     public suspend fun enqueueBatch(
         kind: String,
@@ -2132,6 +2160,8 @@ public class Pool<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
     ): Batch {
         val options = listOf<Any?>(
             taskId,
@@ -2158,6 +2188,8 @@ public class Pool<T : Any> internal constructor(
             anyWorker,
             headers.lower(),
             keepResult,
+            retryAfterMax,
+            detached,
         )
         val answer = handle.call("pool.enqueue_batch", kind, payloads.map { codec.write(it) }, then, codec.write(thenPayload), options)
         return answer.asBatch()
@@ -2186,8 +2218,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
-     * or 1 s.
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -2214,6 +2246,10 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
      * @param thenPriority The `priority` of the last task. Default: that of the batch.
      * @param thenVersion The `version` of the last task. Default: that of the batch.
      * @param thenKey The `key` of the last task. Default: none.
@@ -2250,6 +2286,8 @@ public class Pool<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
         thenPriority: Int? = null,
         thenVersion: Int? = null,
         thenKey: String? = null,
@@ -2282,6 +2320,8 @@ public class Pool<T : Any> internal constructor(
             anyWorker,
             headers.lower(),
             keepResult,
+            retryAfterMax,
+            detached,
             thenPriority,
             thenVersion,
             thenKey,
@@ -2338,7 +2378,7 @@ public class Pool<T : Any> internal constructor(
      * random id.
      * @param tenant The tenant, such as a customer, that it belongs to. Default: none.
      * @param retryAfter The pause before its handler starts again after its first failure. It doubles with
-     * each failure, up to 5 minutes. Default: 1 s.
+     * each failure, up to `retryAfterMax`. Default: 1 s.
      * @param moves When it may move to another worker because workers have joined: always (`always`, the
      * default: its handler gets no more messages), while it waits for a message (`idle`), or never
      * (`never`). When its worker closes, it moves in any case.
@@ -2349,6 +2389,8 @@ public class Pool<T : Any> internal constructor(
      * @param waitForStart How long the call waits for a worker to start it; `waitReady` of its task also
      * waits for its handler. After a timeout it is still stored, and starts later. Default: the call
      * returns as soon as it is stored.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
      */
     public suspend fun dispatch(
         kind: String,
@@ -2361,6 +2403,7 @@ public class Pool<T : Any> internal constructor(
         version: Int? = null,
         waitForRoom: Duration? = null,
         waitForStart: Duration? = null,
+        retryAfterMax: Duration? = null,
     ): Task<T> {
         val options = listOf<Any?>(
             taskId,
@@ -2370,6 +2413,7 @@ public class Pool<T : Any> internal constructor(
             version,
             waitForRoom,
             waitForStart,
+            retryAfterMax,
         )
         val answer = handle.call("pool.dispatch", kind, key, codec.write(payload), options)
         return Task(answer.asHandle(), codec)
@@ -2382,7 +2426,7 @@ public class Pool<T : Any> internal constructor(
      * random id.
      * @param tenant The tenant, such as a customer, that it belongs to. Default: none.
      * @param retryAfter The pause before its handler starts again after its first failure. It doubles with
-     * each failure, up to 5 minutes. Default: 1 s.
+     * each failure, up to `retryAfterMax`. Default: 1 s.
      * @param moves When it may move to another worker because workers have joined: always (`always`, the
      * default: its handler gets no more messages), while it waits for a message (`idle`), or never
      * (`never`). When its worker closes, it moves in any case.
@@ -2393,6 +2437,8 @@ public class Pool<T : Any> internal constructor(
      * @param waitForStart How long the call waits for a worker to start it; `waitReady` of its task also
      * waits for its handler. After a timeout it is still stored, and starts later. Default: the call
      * returns as soon as it is stored.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
      */
     public suspend fun <P : Any, R : Any> dispatch(
         kind: TaskKind<P, R>,
@@ -2405,6 +2451,7 @@ public class Pool<T : Any> internal constructor(
         version: Int? = null,
         waitForRoom: Duration? = null,
         waitForStart: Duration? = null,
+        retryAfterMax: Duration? = null,
     ): Task<R> =
         withCodec(kind.payload).dispatch(
             kind.name,
@@ -2417,6 +2464,7 @@ public class Pool<T : Any> internal constructor(
             version,
             waitForRoom,
             waitForStart,
+            retryAfterMax,
         ).withCodec(kind.result)
 
     /**
@@ -2569,8 +2617,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
-     * or 1 s.
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -2597,6 +2645,10 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
      * @param cron A cron expression: minute, hour, day of the month, month, day of the week. With six
      * fields, the first is for seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W",
      * "FRI#2" and "5L", or be "@daily" or "@every 90s".
@@ -2645,6 +2697,8 @@ public class Pool<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
         cron: String? = null,
         zone: String? = null,
         skipMissingHour: Boolean = false,
@@ -2681,6 +2735,8 @@ public class Pool<T : Any> internal constructor(
             anyWorker,
             headers.lower(),
             keepResult,
+            retryAfterMax,
+            detached,
             cron,
             zone,
             skipMissingHour,
@@ -2984,8 +3040,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
-     * or 1 s.
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -3012,6 +3068,10 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
      */
     public fun enqueueStatement(
         kind: String,
@@ -3040,6 +3100,8 @@ public class Pool<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
     ): Statement {
         val options = listOf<Any?>(
             taskId,
@@ -3066,6 +3128,8 @@ public class Pool<T : Any> internal constructor(
             anyWorker,
             headers.lower(),
             keepResult,
+            retryAfterMax,
+            detached,
         )
         val answer = handle.now("pool.enqueue_statement", kind, codec.write(payload), options)
         return answer.asStatement()
@@ -3095,8 +3159,8 @@ public class Pool<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
-     * or 1 s.
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -3123,6 +3187,10 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
      */
     public fun <P : Any, R : Any> enqueueIn(
         connection: java.sql.Connection,
@@ -3152,6 +3220,8 @@ public class Pool<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
     ): Task<R> {
         val statement = withCodec(kind.payload).enqueueStatement(
             kind.name,
@@ -3180,6 +3250,8 @@ public class Pool<T : Any> internal constructor(
             anyWorker,
             headers,
             keepResult,
+            retryAfterMax,
+            detached,
         )
         val task = task(statement.taskId).withCodec(kind.result)
         connection.submit(statement)
@@ -3345,12 +3417,14 @@ public class Pool<T : Any> internal constructor(
      * @param keepDeadFor How long it keeps dead letters. Default: 14 days.
      * @param maxBlocked How long a handler may block the thread that calls all handlers, before other
      * workers take over. This worker joins again when it is free. Default: 10 min.
-     * @param defaults Defaults for the tasks of some kinds, by kind: `retries`, `retryAfter`, `timeLimit`,
-     * `keepResult`, `keepCheckpoints` and `cancelOnStop`. They apply whichever program adds a task, unless
-     * it gives its own.
+     * @param defaults Defaults for the tasks of some kinds, by kind, such as `retries`, `timeLimit`,
+     * `compensates` and `onDead`. They apply whichever program adds a task, unless it gives its own.
      * @param keepIdsFor How long after its end a task with a `taskId` is kept however many others end, so
      * that the id protects against repeats. A shorter `keepDoneFor` or `keepDeadFor` comes first. Default:
      * 10 min.
+     * @param keepRecordBytes How many bytes the whole pool keeps of the inputs and checkpoints of finished
+     * tasks; the oldest records go first. Default: what is stored. That is 64 MiB for a new pool, and 0
+     * for one from before release 0.4.0.
      * @param context Added to the context of each handler. Default: threads of `Dispatchers.IO`, as many as are needed.
      */
     public suspend fun work(
@@ -3366,6 +3440,7 @@ public class Pool<T : Any> internal constructor(
         maxBlocked: Duration? = null,
         defaults: Map<String, KindOptions> = emptyMap(),
         keepIdsFor: Duration? = null,
+        keepRecordBytes: Long? = null,
         context: CoroutineContext = EmptyCoroutineContext,
         handlers: Handlers<PonosJob<T>, T>.() -> Unit,
     ): Worker {
@@ -3383,6 +3458,7 @@ public class Pool<T : Any> internal constructor(
             maxBlocked,
             defaults.mapValues { it.value.lower() },
             keepIdsFor,
+            keepRecordBytes,
         )
         val worker = handle.call("pool.work", table.names, options).asHandle()
         runTasks(worker, context, table)
@@ -3938,6 +4014,255 @@ public class Pool<T : Any> internal constructor(
         handle.call("pool.drain", worker)
     }
 
+    /**
+     * Sends a message to the mailbox `name` of the task with this `taskId`, and adds that task in the same
+     * step if it does not exist. One that is done or cancelled is replaced.
+     *
+     * Errors: [PonosException.Invalid] without a `taskId`, or with `unique` or `after`;
+     * [PonosException.Conflict] if the task is a dead letter; those of `enqueue`.
+     *
+     * Consistency: a task that ends without this message begins again with it.
+     *
+     * Cost: one round trip; four to replace a task.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
+     * also for an empty one: a random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker. Default: none.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly. Default: none.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting. Default: 0, or for the child of a durable function that of its
+     * parent.
+     * @param delay How long to wait before it may start. Default: no delay.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not. Default: until it has ended.
+     * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB. Default: none.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
+     */
+    public suspend fun enqueueAndNotify(
+        kind: String,
+        payload: T,
+        name: String,
+        message: T,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
+    ): Task<T> {
+        val options = listOf<Any?>(
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers.lower(),
+            keepResult,
+            retryAfterMax,
+            detached,
+        )
+        val answer = handle.call("pool.enqueue_and_notify", kind, codec.write(payload), name, codec.write(message), options)
+        return Task(answer.asHandle(), codec)
+    }
+
+    /**
+     * As `enqueueAndNotify` with a name, for a kind that has types of its own.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
+     * also for an empty one: a random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker. Default: none.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly. Default: none.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting. Default: 0, or for the child of a durable function that of its
+     * parent.
+     * @param delay How long to wait before it may start. Default: no delay.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not. Default: until it has ended.
+     * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB. Default: none.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
+     */
+    public suspend fun <P : Any, R : Any> enqueueAndNotify(
+        kind: TaskKind<P, R>,
+        payload: P,
+        name: String,
+        message: T,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
+    ): Task<R> =
+        withCodec(kind.payload).enqueueAndNotify(
+            kind.name,
+            payload,
+            name,
+            message,
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers,
+            keepResult,
+            retryAfterMax,
+            detached,
+        ).withCodec(kind.result)
+
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): Pool<V> = Pool(handle, codec.inPlaceOf(this.codec))
 
@@ -4022,7 +4347,7 @@ public class Task<T : Any> internal constructor(
     /**
      * Returns its payload, for example to export or correct a task that was given up.
      *
-     * Errors: [PonosException.NotFound] if it is done: then only its result is kept.
+     * Errors: [PonosException.NotFound] if it is done, and its record is not kept: see `keepRecordBytes`.
      */
     public suspend fun payload(): T {
         val answer = handle.call("task.payload")
@@ -4060,12 +4385,16 @@ public class Task<T : Any> internal constructor(
     }
 
     /**
-     * Starts it again after it was given up, parked or cancelled, with all its retries. If it is to forget
-     * checkpoints, it may also be "waiting". A cancelled task has lost its checkpoints, and begins anew.
+     * Starts it again after it was given up, parked or cancelled, with all its retries. With a failing
+     * step, or to forget checkpoints, it may also be "waiting".
      *
-     * Errors: [PonosException.Conflict] in another state, and for a cancelled task that is a resident,
-     * followed others or keeps its checkpoints; [PonosException.Invalid] for the name of a checkpoint that
-     * it does not have.
+     * Only what has failed runs again, down through its children. Then parents that have failed with it go
+     * on too. An error stays if the handler has begun other steps after it. A cancelled task whose record
+     * is not kept begins anew.
+     *
+     * Errors: [PonosException.Conflict] in another state, after a compensation, and for a cancelled task
+     * that is a resident or followed others; [PonosException.Invalid] for the name of a checkpoint that it
+     * does not have.
      *
      * @param forget It forgets these.
      * @param forgetFrom It forgets this one, and all that were stored after it.
@@ -4223,8 +4552,8 @@ public class Task<T : Any> internal constructor(
     }
 
     /**
-     * Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind
-     * has `keepCheckpoints`.
+     * Returns its checkpoints, oldest first. A task that is done or cancelled has them while its record is
+     * kept: see `keepRecordBytes`.
      *
      * Errors: [PonosException.NotFound] if it has ended long ago; [PonosException.Closed],
      * [PonosException.Timeout], [PonosException.Unavailable].
@@ -4234,6 +4563,86 @@ public class Task<T : Any> internal constructor(
     public suspend fun checkpoints(): List<CheckpointInfo> {
         val answer = handle.call("task.checkpoints")
         return answer.asListOf { it.asCheckpointInfo() }
+    }
+
+    /**
+     * Sends a message to the mailbox of this name. Its handler gets all messages of a mailbox in order,
+     * each once: see `nextMessage`.
+     *
+     * Errors: [PonosException.Conflict] if the task has ended; [PonosException.Limited] above the limits
+     * of checkpoints; [PonosException.NotFound], [PonosException.Closed], [PonosException.Timeout],
+     * [PonosException.Unavailable].
+     *
+     * Consistency: when this returns, the message is stored with the task.
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun notify(
+        name: String,
+        value: T,
+    ) {
+        handle.call("task.notify", name, codec.write(value))
+    }
+
+    /**
+     * Sends a request to the mailbox of this name, and waits for the answer, at most for the time
+     * `within`.
+     *
+     * Errors: as `notify`; [PonosException.NotFound] also if it gives no answer; [PonosException.Timeout]
+     * if no answer came in time: the task may still process the request then.
+     *
+     * Cost: as `notify`, and the time of the handler.
+     */
+    public suspend fun ask(
+        name: String,
+        value: T,
+        within: Duration,
+    ): T {
+        val answer = handle.call("task.ask", name, codec.write(value), within)
+        return answer.asValue(codec)
+    }
+
+    /**
+     * Adds a new task with the kind, payload, tenant, key, priority, retries and headers of this one, and
+     * returns its id. All its steps run again, with new tokens.
+     *
+     * Errors: [PonosException.Conflict] if this one has not ended, is a resident, or has followed other
+     * tasks; [PonosException.NotFound] if its record is not kept; [PonosException.Limited],
+     * [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: three round trips.
+     */
+    public suspend fun runAgain(): String {
+        val answer = handle.call("task.run_again")
+        return answer.asText()
+    }
+
+    /**
+     * Says what `resume` would run again with these options, and changes nothing.
+     *
+     * Errors: as `resume`.
+     *
+     * Cost: about five round trips, and as many for each parent.
+     *
+     * @param forget It forgets these.
+     * @param forgetFrom It forgets this one, and all that were stored after it.
+     * @param forgetAll It forgets all.
+     * @param keep It forgets all but these.
+     */
+    public suspend fun planResume(
+        forget: List<String> = emptyList(),
+        forgetFrom: String? = null,
+        forgetAll: Boolean = false,
+        keep: List<String> = emptyList(),
+    ): ResumePlan {
+        val options = listOf<Any?>(
+            forget,
+            forgetFrom,
+            forgetAll,
+            keep,
+        )
+        val answer = handle.call("task.plan_resume", options)
+        return answer.asResumePlan()
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
@@ -6664,8 +7073,8 @@ public class PonosJob<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
-     * or 1 s.
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -6692,6 +7101,10 @@ public class PonosJob<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
      */
     public suspend fun enqueue(
         kind: String,
@@ -6720,6 +7133,8 @@ public class PonosJob<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
     ): String {
         val options = listOf<Any?>(
             taskId,
@@ -6746,6 +7161,8 @@ public class PonosJob<T : Any> internal constructor(
             anyWorker,
             headers.lower(),
             keepResult,
+            retryAfterMax,
+            detached,
         )
         val answer = handle.call("job.enqueue", kind, codec.write(payload), options)
         return answer.asText()
@@ -6977,8 +7394,8 @@ public class PonosJob<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
-     * or 1 s.
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -7005,6 +7422,10 @@ public class PonosJob<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
      * @param timeout How long it waits at most, counted from the first run that gets here. Then the child
      * is cancelled, unless another task has added it or waits for it. Default: no limit.
      */
@@ -7036,6 +7457,8 @@ public class PonosJob<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
         timeout: Duration? = null,
     ): T? {
         val options = listOf<Any?>(
@@ -7063,6 +7486,8 @@ public class PonosJob<T : Any> internal constructor(
             anyWorker,
             headers.lower(),
             keepResult,
+            retryAfterMax,
+            detached,
             timeout,
         )
         val answer = handle.waitFor("job.call", name, kind, codec.write(payload), options)
@@ -7092,8 +7517,8 @@ public class PonosJob<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
-     * or 1 s.
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -7120,6 +7545,10 @@ public class PonosJob<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
      * @param timeout How long it waits at most, counted from the first run that gets here. Then the child
      * is cancelled, unless another task has added it or waits for it. Default: no limit.
      */
@@ -7151,6 +7580,8 @@ public class PonosJob<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
         timeout: Duration? = null,
     ): R {
         checkTimeout(timeout)
@@ -7182,6 +7613,8 @@ public class PonosJob<T : Any> internal constructor(
             anyWorker,
             headers,
             keepResult,
+            retryAfterMax,
+            detached,
         )
         return resultOf(kind) { joinCalled(name, timeout) }
     }
@@ -7189,7 +7622,7 @@ public class PonosJob<T : Any> internal constructor(
     /**
      * Adds a child task, once for all runs, and returns its id. It has the tenant, the priority and the
      * headers of this task, unless the options name them. A child that no other task waits for is
-     * cancelled when this task is done or cancelled.
+     * cancelled when this task is done or cancelled, unless it is `detached`.
      *
      * Errors: those of the pool's `enqueue`, where each run gets a [PonosException.Conflict] again;
      * [PonosException.Invalid] for a child with the key of this task.
@@ -7216,8 +7649,8 @@ public class PonosJob<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
-     * or 1 s.
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -7244,6 +7677,10 @@ public class PonosJob<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
      */
     public suspend fun start(
         name: String,
@@ -7273,6 +7710,8 @@ public class PonosJob<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
     ): String {
         val options = listOf<Any?>(
             taskId,
@@ -7299,6 +7738,8 @@ public class PonosJob<T : Any> internal constructor(
             anyWorker,
             headers.lower(),
             keepResult,
+            retryAfterMax,
+            detached,
         )
         val answer = handle.call("job.start", name, kind, codec.write(payload), options)
         return answer.asText()
@@ -7327,8 +7768,8 @@ public class PonosJob<T : Any> internal constructor(
      * kind says, or no limit.
      * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
      * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
-     * failure, up to 5 minutes, and a random part of up to a half is taken off. Default: as its kind says,
-     * or 1 s.
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
      * @param unique A unique name: until this task has ended, another task of its tenant with the same
      * name is refused. Default: none.
      * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
@@ -7355,6 +7796,10 @@ public class PonosJob<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
      */
     public suspend fun <P : Any, R : Any> start(
         name: String,
@@ -7384,6 +7829,8 @@ public class PonosJob<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
     ): String {
         return withCodec(kind.payload).start(
             name,
@@ -7413,6 +7860,8 @@ public class PonosJob<T : Any> internal constructor(
             anyWorker,
             headers,
             keepResult,
+            retryAfterMax,
+            detached,
         )
     }
 
@@ -7495,9 +7944,10 @@ public class PonosJob<T : Any> internal constructor(
     }
 
     /**
-     * Reports that the function has "returned" this result, has "timed_out", or has "failed" with this
-     * text and this JSON; or that its result is "unencodable" with this text. Returns what the caller does
-     * next: "repeat" from `once` on, "return" the stored result, or "raise" the function's error.
+     * Reports that the function has "returned" this result, has "timed_out", or has "failed" or
+     * "failed_for_good" with this text and this JSON; or that its result is "unencodable" with this text.
+     * Returns what the caller does next: "repeat" from `once` on, "return" the stored result, or "raise"
+     * the function's error.
      */
     internal suspend fun endOnce(
         name: String,
@@ -7583,6 +8033,115 @@ public class PonosJob<T : Any> internal constructor(
         id: String,
     ) {
         handle.now("job.adopt", id)
+    }
+
+    /**
+     * Waits for the next message in the mailbox of this name, and returns it; nothing if the `timeout` is
+     * over first. Meanwhile the task is suspended, as in `sleep`.
+     *
+     * Errors: as `sleep`.
+     *
+     * Consistency: all runs get the same messages and time-outs.
+     *
+     * Cost: a checkpoint, and another for a `timeout`.
+     *
+     * @param timeout How long it waits at most, counted from the first run that gets here. Default: no
+     * limit.
+     */
+    public suspend fun nextMessage(
+        name: String,
+        timeout: Duration? = null,
+    ): T? {
+        val options = listOf<Any?>(
+            timeout,
+        )
+        val answer = handle.waitFor("job.next_message", name, options)
+        return answer?.asValue(codec)
+    }
+
+    /**
+     * Returns the dead letter for which `onDead` has added this task, as it was at its death.
+     *
+     * Errors: [PonosException.Invalid] for any other task; [PonosException.Fenced] if this run is over.
+     *
+     * Cost: two round trips.
+     */
+    public suspend fun deadLetter(): TaskInfo {
+        val answer = handle.call("job.dead_letter")
+        return answer.asTaskInfo()
+    }
+
+    /**
+     * Answers the last message of this mailbox, if its sender has asked. Otherwise it does nothing.
+     *
+     * Errors: [PonosException.Invalid] above `maxValue`, and before the first message of that mailbox.
+     */
+    public fun answerTo(
+        name: String,
+        answer: T,
+    ) {
+        handle.now("job.answer_to", name, codec.write(answer))
+    }
+
+    /**
+     * Why a task that `compensates` ends, once a call has failed for that reason: "cancelled" or
+     * "expired". Otherwise it is empty.
+     */
+    public val cancelCause: String
+        get() = handle.now("job.cancel_cause").asText()
+
+    /**
+     * Gives the function of this name the pauses of these options, in place of those of its task.
+     *
+     * @param retries How often a task is retried after a failure. Default: 5.
+     * @param retryAfter The pause after the first failure. Default: 1 s.
+     * @param timeLimit How long one attempt may run. Default: no limit.
+     * @param keepResult Whether results are kept. Default: yes.
+     * @param keepCheckpoints The checkpoints of a task stay when it is done or cancelled, for as long as
+     * the task is kept.
+     * @param cancelOnStop The handler of a resident is cancelled as soon as the resident is stopped or
+     * moves, and has the `grace` to clean up. One that receives messages gets its last ones first.
+     * Whatever it returns then, a stopped resident is done, and one that moves starts elsewhere.
+     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
+     * longer.
+     * @param compensates A cancel or an expiry reaches the handler as a [PonosException.Conflict] of its
+     * waits, or of its next step. It may then run more steps, to undo earlier ones. The task ends when the
+     * handler returns, or fails with that error.
+     * @param onDead The kind of a task that is added for each dead letter, with its payload, version,
+     * tenant and headers. Empty text ends that. Default: what a worker has stored before.
+     */
+    internal fun setBackoff(
+        name: String,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        timeLimit: Duration? = null,
+        keepResult: Boolean? = null,
+        keepCheckpoints: Boolean = false,
+        cancelOnStop: Boolean = false,
+        retryAfterMax: Duration? = null,
+        compensates: Boolean = false,
+        onDead: String? = null,
+    ) {
+        val options = listOf<Any?>(
+            retries,
+            retryAfter,
+            timeLimit,
+            keepResult,
+            keepCheckpoints,
+            cancelOnStop,
+            retryAfterMax,
+            compensates,
+            onDead,
+        )
+        handle.now("job.set_backoff", name, options)
+    }
+
+    /** The JSON of the error with which this function has failed for good; empty if there is none. */
+    internal fun storedError(
+        name: String,
+    ): String {
+        val answer = handle.now("job.stored_error", name)
+        return answer.asText()
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
@@ -7918,6 +8477,19 @@ public class KindOptions(
      * a stopped resident is done, and one that moves starts elsewhere.
      */
     public val cancelOnStop: Boolean = false,
+    /** The longest pause after a failure. Default: 5 min, or `retryAfter` if that is longer. */
+    public val retryAfterMax: Duration? = null,
+    /**
+     * A cancel or an expiry reaches the handler as a [PonosException.Conflict] of its waits, or of its
+     * next step. It may then run more steps, to undo earlier ones. The task ends when the handler returns,
+     * or fails with that error.
+     */
+    public val compensates: Boolean = false,
+    /**
+     * The kind of a task that is added for each dead letter, with its payload, version, tenant and
+     * headers. Empty text ends that. Default: what a worker has stored before.
+     */
+    public val onDead: String? = null,
 ) {
     internal fun lower(): Map<String, Any?> = mapOf(
         "retries" to retries,
@@ -7926,5 +8498,8 @@ public class KindOptions(
         "keep_result" to keepResult,
         "keep_checkpoints" to keepCheckpoints,
         "cancel_on_stop" to cancelOnStop,
+        "retry_after_max" to retryAfterMax,
+        "compensates" to compensates,
+        "on_dead" to onDead,
     )
 }

@@ -25,6 +25,9 @@ internal object Layout {
     const val WHOLE: Byte = 3
 
     const val TICKET: Int = 32
+
+    /** As a `max`, it lets the core choose how many items are fetched ahead of the program. */
+    const val READ_AHEAD: Int = 2147483646
 }
 
 /** The operations that give a pool work. */
@@ -35,6 +38,9 @@ internal val OPERATIONS_ADDING_WORK: Set<String> = setOf(
     "pool.enqueue_batch_with",
     "pool.dispatch",
     "pool.notify",
+    "pool.enqueue_and_notify",
+    "task.notify",
+    "task.run_again",
 )
 
 internal class EventHead(bytes: ByteBuffer) {

@@ -250,7 +250,10 @@ internal fun Any?.asBlockedTasks(): BlockedTasks {
 public data class BulkResult internal constructor(
     /** How many tasks have matched in this call. */
     val matched: Long,
-    /** How many of them were changed. The others had changed meanwhile, or their unique name was taken. */
+    /**
+     * How many of them were changed. The others had changed meanwhile, their unique name was taken, or
+     * their workflow had gone on without them.
+     */
     val changed: Long,
     /** How many tasks were looked at, with the earlier calls. */
     val scanned: Long,
@@ -1124,6 +1127,11 @@ public data class PoolInfo internal constructor(
      * for their key, for other tasks, for a timer or among other priorities.
      */
     val unexamined: Long,
+    /**
+     * How many dead letters have waited for over a minute for `onDead`. That needs a worker of release
+     * 0.4.0 or later.
+     */
+    val onDeadBacklog: Long,
 )
 
 internal fun Any?.asPoolInfo(): PoolInfo {
@@ -1137,6 +1145,7 @@ internal fun Any?.asPoolInfo(): PoolInfo {
         waiting = raw[5].asListOf { it.asWaitingTasks() },
         blocked = raw[6].asListOf { it.asBlockedTasks() },
         unexamined = raw[7].asUnsigned(),
+        onDeadBacklog = raw[8].asUnsigned(),
     )
 }
 
@@ -1243,6 +1252,29 @@ internal fun Any?.asRedriven(): Redriven {
         sent = raw[0].asUnsigned(),
         gone = raw[1].asUnsigned(),
         more = raw[2].asBoolean(),
+    )
+}
+
+/** What a [resume](Task::resume_with) would do, by the names of checkpoints. */
+@ConsistentCopyVisibility
+public data class ResumePlan internal constructor(
+    /** The steps and children that have failed, and run again. */
+    val retried: List<String>,
+    /** Those that may have had their effect, and run again because they are forgotten. */
+    val repeated: List<String>,
+    /** Why the task will fail in the same way, unless its code has changed; and what to do instead. */
+    val obstacle: String?,
+    /** Why the task as a whole may repeat an effect. */
+    val risk: String?,
+)
+
+internal fun Any?.asResumePlan(): ResumePlan {
+    val raw = asFields()
+    return ResumePlan(
+        retried = raw[0].asListOf { it.asText() },
+        repeated = raw[1].asListOf { it.asText() },
+        obstacle = raw[2]?.asText(),
+        risk = raw[3]?.asText(),
     )
 }
 
@@ -1742,6 +1774,8 @@ public data class TaskInfo internal constructor(
     val size: Int,
     /** Whether it was cancelled, and its handler has not returned yet. */
     val cancelling: Boolean,
+    /** The id of the task that has started it as a child, or for whose death it was added. */
+    val parent: String?,
 )
 
 internal fun Any?.asTaskInfo(): TaskInfo {
@@ -1767,6 +1801,7 @@ internal fun Any?.asTaskInfo(): TaskInfo {
         ended = raw[17]?.asInstant(),
         size = raw[18].asCount(),
         cancelling = raw[19].asBoolean(),
+        parent = raw[20]?.asText(),
     )
 }
 

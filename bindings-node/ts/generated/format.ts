@@ -1,7 +1,7 @@
 // @generated from bindings-core/src/layout.rs by `make generate`: the numbers of what crosses the border.
 
 /** Names the description that this package is made of. */
-export const SCHEMA = "efc294e39bd58c9b";
+export const SCHEMA = "00516ebdc69359ee";
 
 // What the byte in front of a value says that it is.
 export const BYTES = 6;
@@ -28,6 +28,9 @@ export const DEEP = 8;
 /** How many decoded values are kept of a map at most: one more, and all are forgotten. */
 export const MOST_DECODED = 65536;
 
+/** As a `max`, it lets the core choose how many items are fetched ahead of the program. */
+export const READ_AHEAD = 2147483646;
+
 /** The size of a ticket, which stands behind the head of an item. Its bytes mean something to the core alone. */
 export const TICKET = 32;
 
@@ -39,4 +42,7 @@ export const OPERATIONS_ADDING_WORK = new Set([
   "pool.enqueue_batch_with",
   "pool.dispatch",
   "pool.notify",
+  "pool.enqueue_and_notify",
+  "task.notify",
+  "task.run_again",
 ]);

@@ -85,8 +85,8 @@ export interface WorkOptions<T> extends CallOptions {
    */
   maxBlockedMs?: number | undefined;
   /**
-   * Defaults for the tasks of some kinds, by kind: `retries`, `retryAfterMs`, `timeLimitMs`, `keepResult`,
-   * `keepCheckpoints` and `cancelOnStop`. They apply whichever program adds a task, unless it gives its own.
+   * Defaults for the tasks of some kinds, by kind, such as `retries`, `timeLimitMs`, `compensates` and
+   * `onDead`. They apply whichever program adds a task, unless it gives its own.
    */
   defaults?: Readonly<Record<string, KindOptions>> | undefined;
   /**
@@ -94,4 +94,9 @@ export interface WorkOptions<T> extends CallOptions {
    * protects against repeats. A shorter `keepDoneForMs` or `keepDeadForMs` comes first. Default: 10 min.
    */
   keepIdsForMs?: number | undefined;
+  /**
+   * How many bytes the whole pool keeps of the inputs and checkpoints of finished tasks; the oldest records go
+   * first. Default: what is stored. That is 64 MiB for a new pool, and 0 for one from before release 0.4.0.
+   */
+  keepRecordBytes?: number | undefined;
 }

@@ -16,6 +16,7 @@ import type { Step } from "../step.js";
 import { unlessSuspended } from "../suspension.js";
 import { checkTimeout, durableWait } from "../waits.js";
 import type * as Options from "./options.js";
+import * as records from "./records.js";
 import type { CancelLevel } from "./words.js";
 
 /**
@@ -399,7 +400,7 @@ export class Job<T> extends Held<T> {
   /**
    * Adds a child task, once for all runs, and returns its id. It has the tenant, the priority and the headers
    * of this task, unless the options name them. A child that no other task waits for is cancelled when this
-   * task is done or cancelled.
+   * task is done or cancelled, unless it is `detached`.
    *
    * *Errors*: those of the pool's `enqueue`, where each run gets a `conflict` again; `invalid` for a child
    * with the key of this task.
@@ -456,6 +457,50 @@ export class Job<T> extends Held<T> {
    */
   again(payload: T): void {
     read(this[NATIVE], "job.again", [this[VALUES].encode(payload)]);
+  }
+
+  /**
+   * Waits for the next message in the mailbox of this name, and returns it; nothing if the `timeoutMs` is over
+   * first. Meanwhile the task is suspended, as in `sleep`.
+   *
+   * *Errors*: as `sleep`.
+   * *Consistency*: all runs get the same messages and time-outs.
+   * *Cost*: a checkpoint, and another for a `timeoutMs`.
+   */
+  nextMessage(name: string, options?: Options.SignalOptions): Promise<T | undefined> {
+    return unlessSuspended<T | undefined>(this[NATIVE], async () => {
+      const found = await durableWait<Content | undefined>(this[NATIVE], "job.next_message", [name], options);
+      return found === undefined ? undefined : this[VALUES].decodeResult(found);
+    });
+  }
+
+  /**
+   * Returns the dead letter for which `onDead` has added this task, as it was at its death.
+   *
+   * *Errors*: `invalid` for any other task; `fenced` if this run is over.
+   * *Cost*: two round trips.
+   */
+  deadLetter(options?: CallOptions): Promise<records.TaskInfo> {
+    return unlessSuspended<records.TaskInfo>(this[NATIVE], async () => {
+      return records.taskInfo(await call(this[NATIVE], "job.dead_letter", [], options));
+    });
+  }
+
+  /**
+   * Answers the last message of this mailbox, if its sender has asked. Otherwise it does nothing.
+   *
+   * *Errors*: `invalid` above `max_value`, and before the first message of that mailbox.
+   */
+  answerTo(name: string, answer: T): void {
+    read(this[NATIVE], "job.answer_to", [name, this[VALUES].encode(answer)]);
+  }
+
+  /**
+   * Why a task that `compensates` ends, once a call has failed for that reason: "cancelled" or "expired".
+   * Otherwise it is empty.
+   */
+  get cancelCause(): string {
+    return read(this[NATIVE], "job.cancel_cause");
   }
 
   /** Yields the messages to a resident, until it has to end here: see `receive`. */

@@ -97,4 +97,21 @@ export class TaskKind<P, R = void> {
       TypedTask<P, R>
     >;
   }
+
+  /** Does `pool.enqueueAndNotify` for this kind. */
+  enqueueAndNotify(
+    pool: Pool<unknown>,
+    payload: P,
+    name: string,
+    message: P,
+    options?: Options.TaskOptions,
+  ): Promise<TypedTask<P, R>> {
+    return withCodecs(pool, this.#codecs).enqueueAndNotify(
+      this.name,
+      payload,
+      name,
+      message,
+      options,
+    ) as Promise<TypedTask<P, R>>;
+  }
 }

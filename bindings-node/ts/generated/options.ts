@@ -131,8 +131,8 @@ export interface DispatchOptions extends CallOptions {
   /** The tenant, such as a customer, that it belongs to. Default: none. */
   tenant?: string | undefined;
   /**
-   * The pause before its handler starts again after its first failure. It doubles with each failure, up to 5
-   * minutes. Default: 1 s.
+   * The pause before its handler starts again after its first failure. It doubles with each failure, up to
+   * `retryAfterMaxMs`. Default: 1 s.
    */
   retryAfterMs?: number | undefined;
   /**
@@ -154,6 +154,8 @@ export interface DispatchOptions extends CallOptions {
    * stored.
    */
   waitForStartMs?: number | undefined;
+  /** The longest pause after a failure. Default: 5 min, or `retryAfterMs` if that is longer. */
+  retryAfterMaxMs?: number | undefined;
 }
 
 /** How a key with several values is written. */
@@ -326,6 +328,18 @@ export interface KindOptions {
    * resident is done, and one that moves starts elsewhere.
    */
   cancelOnStop?: boolean | undefined;
+  /** The longest pause after a failure. Default: 5 min, or `retryAfterMs` if that is longer. */
+  retryAfterMaxMs?: number | undefined;
+  /**
+   * A cancel or an expiry reaches the handler as a `conflict` of its waits, or of its next step. It may then
+   * run more steps, to undo earlier ones. The task ends when the handler returns, or fails with that error.
+   */
+  compensates?: boolean | undefined;
+  /**
+   * The kind of a task that is added for each dead letter, with its payload, version, tenant and headers.
+   * Empty text ends that. Default: what a worker has stored before.
+   */
+  onDead?: string | undefined;
 }
 
 /** Limits for the tasks of a tenant, a kind or a key, over all workers. */
@@ -612,7 +626,10 @@ export interface ResultOptions extends CallOptions {
   timeoutMs?: number | undefined;
 }
 
-/** Which checkpoints a resumed task forgets, so that their calls are made again. Default: it keeps all. */
+/**
+ * Which checkpoints a resumed task forgets, so that their calls are made again. Default: only failed ones
+ * are.
+ */
 export interface ResumeOptions extends CallOptions {
   /** It forgets these. */
   forget?: readonly string[] | undefined;
@@ -853,8 +870,8 @@ export interface TaskOptions extends CallOptions {
   /** How often it is retried after a failure. Default: as its kind says, or 5. */
   retries?: number | undefined;
   /**
-   * The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes,
-   * and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
+   * The pause after the first failure, and the shortest one. It doubles with each failure, up to
+   * `retryAfterMaxMs`, and a random part of up to a half is taken off. Default: as its kind says, or 1 s.
    */
   retryAfterMs?: number | undefined;
   /**
@@ -904,6 +921,10 @@ export interface TaskOptions extends CallOptions {
    * says, or yes.
    */
   keepResult?: boolean | undefined;
+  /** The longest pause after a failure. Default: 5 min, or `retryAfterMs` if that is longer. */
+  retryAfterMaxMs?: number | undefined;
+  /** As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then. */
+  detached?: boolean | undefined;
 }
 
 /** Whose resident or schedule it is. */

@@ -700,6 +700,35 @@ export class Pool<T> extends Named<T> {
   }
 
   /**
+   * Sends a message to the mailbox `name` of the task with this `taskId`, and adds that task in the same step
+   * if it does not exist. One that is done or cancelled is replaced.
+   *
+   * *Errors*: `invalid` without a `taskId`, or with `unique` or `after`; `conflict` if the task is a dead
+   * letter; those of `enqueue`.
+   * *Consistency*: a task that ends without this message begins again with it.
+   * *Cost*: one round trip; four to replace a task.
+   */
+  enqueueAndNotify(
+    kind: string,
+    payload: T,
+    name: string,
+    message: T,
+    options?: Options.TaskOptions,
+  ): Promise<Task<T>> {
+    return addThrough(this[VALUES], kind, [payload], options, async (options) => {
+      return new Task(
+        await call(
+          this[NATIVE],
+          "pool.enqueue_and_notify",
+          [kind, this[VALUES].encode(payload), name, this[VALUES].encode(message)],
+          options,
+        ),
+        this[VALUES],
+      );
+    });
+  }
+
+  /**
    * Adds middleware around the calls that add tasks, around handlers, or both. The first one added is the
    * outermost. It applies to this object, and to the workers that it starts from now on.
    *

@@ -271,7 +271,10 @@ export const blockedTasks = ([
 export interface BulkResult {
   /** How many tasks have matched in this call. */
   readonly matched: number;
-  /** How many of them were changed. The others had changed meanwhile, or their unique name was taken. */
+  /**
+   * How many of them were changed. The others had changed meanwhile, their unique name was taken, or their
+   * workflow had gone on without them.
+   */
   readonly changed: number;
   /** How many tasks were looked at, with the earlier calls. */
   readonly scanned: number;
@@ -1336,6 +1339,11 @@ export interface PoolInfo {
    * their key, for other tasks, for a timer or among other priorities.
    */
   readonly unexamined: number;
+  /**
+   * How many dead letters have waited for over a minute for `onDead`. That needs a worker of release 0.4.0 or
+   * later.
+   */
+  readonly onDeadBacklog: number;
 }
 
 /** @internal As it crosses the border. */
@@ -1348,6 +1356,7 @@ export type PoolInfoFields = [
   waiting: WaitingTasksFields[],
   blocked: BlockedTasksFields[],
   unexamined: bigint,
+  onDeadBacklog: bigint,
 ];
 
 /** @internal */
@@ -1360,6 +1369,7 @@ export const poolInfo = ([
   waiting,
   blocked,
   unexamined,
+  onDeadBacklog,
 ]: PoolInfoFields): PoolInfo =>
   data({
     codec,
@@ -1370,6 +1380,7 @@ export const poolInfo = ([
     waiting: waiting.map(waitingTasks),
     blocked: blocked.map(blockedTasks),
     unexamined: Number(unexamined),
+    onDeadBacklog: Number(onDeadBacklog),
   });
 
 /** The numbers of a pool at one moment, summed over its kinds. */
@@ -1505,6 +1516,30 @@ export type RedrivenFields = [sent: bigint, gone: bigint, more: boolean];
 /** @internal */
 export const redriven = ([sent, gone, more]: RedrivenFields): Redriven =>
   data({ sent: Number(sent), gone: Number(gone), more });
+
+/** What a [resume](Task::resume_with) would do, by the names of checkpoints. */
+export interface ResumePlan {
+  /** The steps and children that have failed, and run again. */
+  readonly retried: string[];
+  /** Those that may have had their effect, and run again because they are forgotten. */
+  readonly repeated: string[];
+  /** Why the task will fail in the same way, unless its code has changed; and what to do instead. */
+  readonly obstacle: string | undefined;
+  /** Why the task as a whole may repeat an effect. */
+  readonly risk: string | undefined;
+}
+
+/** @internal As it crosses the border. */
+export type ResumePlanFields = [
+  retried: string[],
+  repeated: string[],
+  obstacle: string | undefined,
+  risk: string | undefined,
+];
+
+/** @internal */
+export const resumePlan = ([retried, repeated, obstacle, risk]: ResumePlanFields): ResumePlan =>
+  data({ retried, repeated, obstacle, risk });
 
 /** A change in a ring, as one peer has seen it. */
 export interface RingEvent {
@@ -2067,6 +2102,8 @@ export interface TaskInfo {
   readonly size: number;
   /** Whether it was cancelled, and its handler has not returned yet. */
   readonly cancelling: boolean;
+  /** The id of the task that has started it as a child, or for whose death it was added. */
+  readonly parent: string | undefined;
 }
 
 /** @internal As it crosses the border. */
@@ -2091,6 +2128,7 @@ export type TaskInfoFields = [
   ended: Date | undefined,
   size: number,
   cancelling: boolean,
+  parent: string | undefined,
 ];
 
 /** @internal */
@@ -2115,6 +2153,7 @@ export const taskInfo = ([
   ended,
   size,
   cancelling,
+  parent,
 ]: TaskInfoFields): TaskInfo =>
   data({
     id,
@@ -2137,6 +2176,7 @@ export const taskInfo = ([
     ended,
     size,
     cancelling,
+    parent,
   });
 
 /** The lines that the handlers of a task have written. */

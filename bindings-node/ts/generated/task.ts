@@ -66,7 +66,7 @@ export class Task<T> extends Held<T> {
   /**
    * Returns its payload, for example to export or correct a task that was given up.
    *
-   * *Errors*: `not_found` if it is done: then only its result is kept.
+   * *Errors*: `not_found` if it is done, and its record is not kept: see `keepRecordBytes`.
    */
   async payload(options?: CallOptions): Promise<T> {
     return this[VALUES].decode(await call<Content>(this[NATIVE], "task.payload", [], options));
@@ -94,11 +94,15 @@ export class Task<T> extends Held<T> {
   }
 
   /**
-   * Starts it again after it was given up, parked or cancelled, with all its retries. If it is to forget
-   * checkpoints, it may also be "waiting". A cancelled task has lost its checkpoints, and begins anew.
+   * Starts it again after it was given up, parked or cancelled, with all its retries. With a failing step, or
+   * to forget checkpoints, it may also be "waiting".
    *
-   * *Errors*: `conflict` in another state, and for a cancelled task that is a resident, followed others or
-   * keeps its checkpoints; `invalid` for the name of a checkpoint that it does not have.
+   * Only what has failed runs again, down through its children. Then parents that have failed with it go on
+   * too. An error stays if the handler has begun other steps after it. A cancelled task whose record is not
+   * kept begins anew.
+   *
+   * *Errors*: `conflict` in another state, after a compensation, and for a cancelled task that is a resident
+   * or followed others; `invalid` for the name of a checkpoint that it does not have.
    */
   async resume(options?: Options.ResumeOptions): Promise<void> {
     await call(this[NATIVE], "task.resume", [], options);
@@ -205,8 +209,8 @@ export class Task<T> extends Held<T> {
   }
 
   /**
-   * Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
-   * `keepCheckpoints`.
+   * Returns its checkpoints, oldest first. A task that is done or cancelled has them while its record is kept:
+   * see `keepRecordBytes`.
    *
    * *Errors*: `not_found` if it has ended long ago; `closed`, `timeout`, `unavailable`.
    * *Cost*: three round trips, and one more for every 125 checkpoints.
@@ -215,6 +219,54 @@ export class Task<T> extends Held<T> {
     return (await call<records.CheckpointInfoFields[]>(this[NATIVE], "task.checkpoints", [], options)).map(
       records.checkpointInfo,
     );
+  }
+
+  /**
+   * Sends a message to the mailbox of this name. Its handler gets all messages of a mailbox in order, each
+   * once: see `nextMessage`.
+   *
+   * *Errors*: `conflict` if the task has ended; `limited` above the limits of checkpoints; `not_found`,
+   * `closed`, `timeout`, `unavailable`.
+   * *Consistency*: when this returns, the message is stored with the task.
+   * *Cost*: one round trip.
+   */
+  async notify(name: string, value: T, options?: CallOptions): Promise<void> {
+    await call(this[NATIVE], "task.notify", [name, this[VALUES].encode(value)], options);
+  }
+
+  /**
+   * Sends a request to the mailbox of this name, and waits for the answer, at most for the time `within`.
+   *
+   * *Errors*: as `notify`; `not_found` also if it gives no answer; `timeout` if no answer came in time: the
+   * task may still process the request then.
+   * *Cost*: as `notify`, and the time of the handler.
+   */
+  async ask(name: string, value: T, withinMs: number, options?: CallOptions): Promise<T> {
+    return this[VALUES].decodeResult(
+      await call<Content>(this[NATIVE], "task.ask", [name, this[VALUES].encode(value), withinMs], options),
+    );
+  }
+
+  /**
+   * Adds a new task with the kind, payload, tenant, key, priority, retries and headers of this one, and
+   * returns its id. All its steps run again, with new tokens.
+   *
+   * *Errors*: `conflict` if this one has not ended, is a resident, or has followed other tasks; `not_found` if
+   * its record is not kept; `limited`, `closed`, `timeout`, `unavailable`.
+   * *Cost*: three round trips.
+   */
+  async runAgain(options?: CallOptions): Promise<string> {
+    return await call(this[NATIVE], "task.run_again", [], options);
+  }
+
+  /**
+   * Says what `resume` would run again with these options, and changes nothing.
+   *
+   * *Errors*: as `resume`.
+   * *Cost*: about five round trips, and as many for each parent.
+   */
+  async planResume(options?: Options.ResumeOptions): Promise<records.ResumePlan> {
+    return records.resumePlan(await call(this[NATIVE], "task.plan_resume", [], options));
   }
 
   /** Yields the progress that its handler reports, until the task has ended: see `nextProgress`. */

@@ -17,7 +17,7 @@ T = TypeVar("T")
 #: How many events cross the border at once.
 BATCH = 256
 #: As a `max`, it lets the core choose how many items are fetched ahead of the program.
-_READ_AHEAD = 0x7FFF_FFFE
+_READ_AHEAD = 2147483646
 
 
 class Feed(Generic[T]):

@@ -10,7 +10,7 @@ from .encode import Headers, Topics
 
 
 class KindOptions(TypedDict, total=False):
-    """Defaults for the tasks of a kind, whichever program adds them. The options of a task come first."""
+    """The options of `Job.set_backoff`."""
 
     retries: int | None
     """How often a task is retried after a failure. Default: 5."""
@@ -26,6 +26,16 @@ class KindOptions(TypedDict, total=False):
     """The handler of a resident is cancelled as soon as the resident is stopped or moves, and has the `grace` to
     clean up. One that receives messages gets its last ones first. Whatever it returns then, a stopped resident is
     done, and one that moves starts elsewhere.
+    """
+    retry_after_max: float | timedelta | None
+    """The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer."""
+    compensates: bool
+    """A cancel or an expiry reaches the handler as a `ConflictError` of its waits, or of its next step. It may then
+    run more steps, to undo earlier ones. The task ends when the handler returns, or fails with that error.
+    """
+    on_dead: str | None
+    """The kind of a task that is added for each dead letter, with its payload, version, tenant and headers. Empty
+    text ends that. Default: what a worker has stored before.
     """
 
 
@@ -63,8 +73,9 @@ class ScheduleOptions(TypedDict, total=False):
     retries: int | None
     """How often it is retried after a failure. Default: as its kind says, or 5."""
     retry_after: float | timedelta | None
-    """The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a
-    random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+    """The pause after the first failure, and the shortest one. It doubles with each failure, up to
+    `retry_after_max`, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1
+    s.
     """
     unique: str | None
     """A unique name: until this task has ended, another task of its tenant with the same name is refused. Default:
@@ -106,6 +117,10 @@ class ScheduleOptions(TypedDict, total=False):
     """Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says,
     or yes.
     """
+    retry_after_max: float | timedelta | None
+    """The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer."""
+    detached: bool
+    """As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then."""
     cron: str | None
     """A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for
     seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily" or
@@ -175,8 +190,9 @@ class TaskOptions(TypedDict, total=False):
     retries: int | None
     """How often it is retried after a failure. Default: as its kind says, or 5."""
     retry_after: float | timedelta | None
-    """The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a
-    random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+    """The pause after the first failure, and the shortest one. It doubles with each failure, up to
+    `retry_after_max`, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1
+    s.
     """
     unique: str | None
     """A unique name: until this task has ended, another task of its tenant with the same name is refused. Default:
@@ -218,6 +234,10 @@ class TaskOptions(TypedDict, total=False):
     """Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says,
     or yes.
     """
+    retry_after_max: float | timedelta | None
+    """The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer."""
+    detached: bool
+    """As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then."""
 
 
 class WorkOptions(TypedDict, total=False):
@@ -256,10 +276,14 @@ class WorkOptions(TypedDict, total=False):
     joins again when it is free. In seconds. Default: 10 min.
     """
     defaults: Mapping[str, KindOptions] | None
-    """Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit`, `keep_result`,
-    `keep_checkpoints` and `cancel_on_stop`. They apply whichever program adds a task, unless it gives its own.
+    """Defaults for the tasks of some kinds, by kind, such as `retries`, `time_limit`, `compensates` and `on_dead`.
+    They apply whichever program adds a task, unless it gives its own.
     """
     keep_ids_for: float | timedelta | None
     """How long after its end a task with a `task_id` is kept however many others end, so that the id protects
     against repeats. A shorter `keep_done_for` or `keep_dead_for` comes first. In seconds. Default: 10 min.
+    """
+    keep_record_bytes: int | None
+    """How many bytes the whole pool keeps of the inputs and checkpoints of finished tasks; the oldest records go
+    first. Default: what is stored. That is 64 MiB for a new pool, and 0 for one from before release 0.4.0.
     """

@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "efc294e39bd58c9b"
+SCHEMA = "00516ebdc69359ee"
 
 
 class Announcement(Data, Generic[V]):
@@ -129,7 +129,9 @@ class BulkResult(Data):
     matched: int
     """How many tasks have matched in this call."""
     changed: int
-    """How many of them were changed. The others had changed meanwhile, or their unique name was taken."""
+    """How many of them were changed. The others had changed meanwhile, their unique name was taken, or their
+    workflow had gone on without them.
+    """
     scanned: int
     """How many tasks were looked at, with the earlier calls."""
     total: int
@@ -796,6 +798,10 @@ class PoolInfo(Data):
     """How many tasks `blocked` and the ages may leave out. It is 0 unless more than 10,000 run, or wait for their
     key, for other tasks, for a timer or among other priorities.
     """
+    on_dead_backlog: int = 0
+    """How many dead letters have waited for over a minute for `on_dead`. That needs a worker of release 0.4.0 or
+    later.
+    """
 
     @classmethod
     def _of(cls, found: Any) -> PoolInfo:
@@ -808,6 +814,7 @@ class PoolInfo(Data):
             [WaitingTasks(*each) for each in found[5]],
             [BlockedTasks._of(each) for each in found[6]],
             found[7],
+            found[8],
         )
 
 
@@ -882,6 +889,20 @@ class Redriven(Data):
     """
     more: bool
     """Whether there are more than the call was allowed to send."""
+
+
+@dataclass(frozen=True)
+class ResumePlan(Data):
+    """What a [resume](Task::resume_with) would do, by the names of checkpoints."""
+
+    retried: list[str]
+    """The steps and children that have failed, and run again."""
+    repeated: list[str]
+    """Those that may have had their effect, and run again because they are forgotten."""
+    obstacle: str | None
+    """Why the task will fail in the same way, unless its code has changed; and what to do instead."""
+    risk: str | None = None
+    """Why the task as a whole may repeat an effect."""
 
 
 @dataclass(frozen=True)
@@ -1291,6 +1312,8 @@ class TaskInfo(Data):
     """About how many bytes its payload has, or had."""
     cancelling: bool = False
     """Whether it was cancelled, and its handler has not returned yet."""
+    parent: str | None = None
+    """The id of the task that has started it as a child, or for whose death it was added."""
 
 
 @dataclass(frozen=True)
@@ -1757,6 +1780,7 @@ __all__ = [
     "Published",
     "Reconciled",
     "Redriven",
+    "ResumePlan",
     "RingEvent",
     "RingStatus",
     "ScheduleInfo",

@@ -1,7 +1,7 @@
-//! `ponos retry`, `run`, `cancel` and `delete`.
+//! `ponos run`, `cancel` and `delete`, and a plain `retry` by a filter.
 
 use ponos::Pool;
-use ponos::pool::{ResumeOptions, TaskFilter, TaskState};
+use ponos::pool::TaskFilter;
 use ponos_macros::boxed;
 use serde_json::json;
 
@@ -14,16 +14,15 @@ use crate::pool::lookup;
 use crate::terminal::confirm::Confirm;
 use crate::terminal::progress::Progress;
 use crate::terminal::table::counted;
-use crate::view::payload;
 use crate::{terminal, times};
 
 #[derive(clap::Args)]
 pub(crate) struct Change {
     /// The name of the pool
-    pool: String,
+    pub(super) pool: String,
     /// The ids of tasks, instead of filters
     #[arg(value_name = "ID", conflicts_with_all = ["Filter", "all"])]
-    ids: Vec<String>,
+    pub(super) ids: Vec<String>,
     /// All tasks that it applies to, without a filter
     #[arg(long)]
     all: bool,
@@ -31,34 +30,15 @@ pub(crate) struct Change {
     #[arg(long, value_name = "N")]
     at_most: Option<u64>,
     #[command(flatten)]
-    confirm: Confirm,
+    pub(super) confirm: Confirm,
     #[command(flatten)]
-    filter: Filter,
-}
-
-#[derive(clap::Args)]
-#[command(after_help = "Example:\n  ponos retry mails --kind send --error timeout --dry-run")]
-pub(crate) struct Retry {
-    /// Replace the payload of the one task; "-" reads it from standard input
-    #[arg(long, value_name = "PAYLOAD")]
-    with_payload: Option<String>,
-    /// Let the one task forget this checkpoint, so that its call is made again; can be repeated
-    #[arg(long, value_name = "CHECKPOINT")]
-    forget: Vec<String>,
-    /// Let the one task forget this checkpoint and all later ones
-    #[arg(long, value_name = "CHECKPOINT")]
-    from: Option<String>,
-    /// Let the one task forget all its checkpoints
-    #[arg(long)]
-    forget_all: bool,
-    #[command(flatten)]
-    change: Change,
+    pub(super) filter: Filter,
 }
 
 #[derive(Default)]
-struct Tally {
-    matched: u64,
-    changed: u64,
+pub(super) struct Tally {
+    pub(super) matched: u64,
+    pub(super) changed: u64,
     /// How many cancelled tasks still have a handler that runs.
     running: u64,
     /// How many other tasks are cancelled, because they follow these.
@@ -75,48 +55,8 @@ impl Tally {
     }
 }
 
-impl Retry {
-    #[boxed]
-    pub(super) async fn run(self, context: &Context) -> Outcome {
-        let Self { with_payload, forget, from, forget_all, change } = self;
-        let mut options = ResumeOptions::default();
-        options.forget = forget;
-        options.forget_from = from;
-        options.keep = forget_all.then(Vec::new);
-        let forgets = options != ResumeOptions::default();
-        if with_payload.is_none() && !forgets {
-            return change.run(context, Action::Retry).await;
-        }
-        let [id] = &change.ids[..] else {
-            let flag = if forgets { "to forget checkpoints" } else { "--with-payload" };
-            return Err(Failure::usage(format!("{flag} needs the id of one task")));
-        };
-        let pool = context.pool(&change.pool).await?;
-        let payload = match with_payload {
-            Some(typed) => {
-                let codec = pool.info().await?.codec;
-                Some(payload::checked(&codec, terminal::payload(&codec, &typed)?)?)
-            }
-            None => None,
-        };
-        let (task, is_real) = (lookup::task(&pool, id).await?, !change.confirm.dry_run);
-        if task.info().await?.state != TaskState::Waiting {
-            Action::Retry.check(&task).await?;
-        }
-        if is_real {
-            task.resume_with(payload, options).await?;
-        }
-        change.report(
-            context,
-            Action::Retry,
-            &Tally { matched: 1, changed: is_real.into(), ..Tally::default() },
-        )
-    }
-}
-
 impl Change {
-    #[boxed]
-    pub(super) async fn run(mut self, context: &Context, action: Action) -> Outcome {
+    pub(super) fn check_has_subject(&self, action: Action) -> Outcome {
         // A script whose list of ids happens to be empty must not change every task.
         if self.ids.is_empty() && self.filter == Filter::default() && !self.all {
             return Err(Failure::usage(format!(
@@ -124,6 +64,12 @@ impl Change {
                 action.verb()
             )));
         }
+        Ok(())
+    }
+
+    #[boxed]
+    pub(super) async fn run(mut self, context: &Context, action: Action) -> Outcome {
+        self.check_has_subject(action)?;
         let (pool, mut tally) = (context.pool(&self.pool).await?, Tally::default());
         let outcome = match self.ids.is_empty() {
             true => self.by_filter(&pool, action, &mut tally).await,
@@ -193,7 +139,7 @@ impl Change {
         self.sweep(pool, action, Some(most), tally).await
     }
 
-    fn check_count(&self, tally: &Tally) -> Outcome {
+    pub(super) fn check_count(&self, tally: &Tally) -> Outcome {
         match self.at_most.filter(|most| tally.matched + tally.followers > *most) {
             Some(most) => Err(Failure::Failed(format!(
                 "{} tasks match{}, and --at-most is {most}: nothing was changed",
@@ -225,7 +171,7 @@ impl Change {
         }
     }
 
-    fn report(&self, context: &Context, action: Action, tally: &Tally) -> Outcome {
+    pub(super) fn report(&self, context: &Context, action: Action, tally: &Tally) -> Outcome {
         let Tally { matched, changed, running, followers } = *tally;
         let done = format!("{} {}", action.past_tense(), counted(changed, "task"));
         let text = match matched.saturating_sub(changed) {

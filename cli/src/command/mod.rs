@@ -14,6 +14,7 @@ mod ls;
 mod map;
 mod metrics;
 mod pause;
+mod retry;
 mod ring;
 mod schedules;
 mod serve;
@@ -54,7 +55,7 @@ pub(crate) enum Command {
     /// Say why a task, key, group or event waits, and what would end the wait
     Why(why::Why),
     /// Retry dead, parked or cancelled tasks
-    Retry(change::Retry),
+    Retry(retry::Retry),
     /// Run delayed tasks now
     Run(change::Change),
     /// Cancel tasks that have not ended

@@ -13,6 +13,7 @@ const FIELDS: &[&str] = &[
     "id",
     "kind",
     "state",
+    "parent",
     "tenant",
     "key",
     "priority",

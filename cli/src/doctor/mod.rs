@@ -1,5 +1,6 @@
 //! The problems that need attention. `ponos doctor` and the first screen of the dashboard show the same list.
 
+mod failures;
 pub(crate) mod group;
 pub(crate) mod pool;
 pub(crate) mod ring;

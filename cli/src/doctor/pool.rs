@@ -2,14 +2,13 @@
 
 use std::time::Duration;
 
-use ponos::pool::{
-    BlockedTasks, KindInfo, LimitInfo, PoolInfo, ScheduleInfo, TaskFilter, TaskState, Whose, WorkerInfo,
-};
-use ponos::{ErrorKind, Pool, Result, WaitCause};
+use ponos::pool::{BlockedTasks, KindInfo, LimitInfo, PoolInfo, ScheduleInfo, TaskState, Whose, WorkerInfo};
+use ponos::{Pool, Result, WaitCause};
 use ponos_macros::boxed;
 use serde_json::json;
 
-use super::{Problem, Severity};
+use super::{Problem, Severity, failures};
+use crate::pool::lookup::if_there;
 use crate::terminal::table::counted;
 use crate::times::{self, millis, span};
 use crate::view;
@@ -24,9 +23,6 @@ const TAKE_OVER: u32 = 3;
 /// Workers die again and again if more than this many attempts have crashed within half an hour.
 const CRASHES: u64 = 2;
 const HALF_AN_HOUR: u64 = 1_800_000;
-
-/// How many tasks are searched for the example of an error.
-const SEARCHED: usize = 250;
 
 #[boxed]
 pub(crate) async fn problems(
@@ -43,13 +39,10 @@ pub(crate) async fn problems(
         problems.push(problem.about(json!({ "kind": kind, "task": task })));
     }
     for kind in &info.kinds {
-        let own = [long_run(pool, kind, patience).await?, failures(pool, kind).await?];
-        let given_up =
-            [given_up(pool, kind, TaskState::Parked).await?, given_up(pool, kind, TaskState::Dead).await?];
-        problems.extend(
-            own.into_iter().chain(given_up).flatten().map(|it| it.about(json!({ "kind": kind.kind }))),
-        );
+        let long = long_run(pool, kind, patience).await?;
+        problems.extend(long.map(|problem| problem.about(json!({ "kind": kind.kind }))));
     }
+    problems.extend(failures::problems(pool, info).await?);
     for schedule in &schedules {
         let names = json!({ "schedule": schedule.name, "tenant": schedule.tenant });
         problems.extend(of_schedule(pool, schedule, patience).await?.map(|problem| problem.about(names)));
@@ -131,44 +124,6 @@ async fn long_run(pool: &Pool, kind: &KindInfo, patience: Duration) -> Result<Op
     Ok(Some(Problem::of_why(severity, &lead, &why).lasting(kind.oldest_running).about(json!({ "task": id }))))
 }
 
-async fn failures(pool: &Pool, kind: &KindInfo) -> Result<Option<Problem>> {
-    let KindInfo { recent_failures: failures, recent_runs: runs, retrying, .. } = *kind;
-    if retrying == 0 || failures < 3 || failures * 5 <= runs {
-        return Ok(None);
-    }
-    let severity = if failures * 2 > runs { Severity::Critical } else { Severity::Warning };
-    let example = example(pool, kind, TaskState::Retrying).await?;
-    let reason = format!(
-        "{failures} of the last {runs} attempts have failed, and {retrying} wait for a retry{example}"
-    );
-    let remedy = "fix the cause; pause the kind meanwhile, so that its retries are not used up";
-    Ok(Some(Problem::new(severity, "failing", reason, remedy).about(json!({ "state": "retrying" }))))
-}
-
-async fn given_up(pool: &Pool, kind: &KindInfo, state: TaskState) -> Result<Option<Problem>> {
-    let (count, severity, effect) = match state {
-        TaskState::Parked => {
-            (kind.parked, Severity::Critical, ", and a parked task stops the later ones of its key")
-        }
-        _ => (kind.dead, Severity::Warning, ""),
-    };
-    if count == 0 {
-        return Ok(None);
-    }
-    let tasks = counted(count, &format!("{} task", state.as_str()));
-    let reason = format!("{tasks}{effect}{}", example(pool, kind, state).await?);
-    let remedy = "fix the cause and retry them; to drop them, delete them";
-    Ok(Some(Problem::new(severity, "given_up", reason, remedy).about(json!({ "state": state.as_str() }))))
-}
-
-/// The error of one task in a state, as the end of a sentence.
-async fn example(pool: &Pool, kind: &KindInfo, state: TaskState) -> Result<String> {
-    let mut filter = TaskFilter::default().kind(&kind.kind).state(state);
-    filter.scan = Some(SEARCHED);
-    let error = pool.find(&filter, 1).await?.tasks.pop().and_then(|(_, info)| info.error);
-    Ok(error.map(|error| format!("; one has: {}", view::task::headline(&error))).unwrap_or_default())
-}
-
 async fn of_schedule(pool: &Pool, schedule: &ScheduleInfo, patience: Duration) -> Result<Option<Problem>> {
     let late = Duration::from_millis(schedule.next.map_or(0, |next| times::now().saturating_sub(next)));
     if schedule.paused {
@@ -240,12 +195,4 @@ async fn crashes(pool: &Pool, info: &PoolInfo) -> Result<Option<Problem>> {
     let reason = format!("workers have died under their tasks at least {deaths} times in half an hour");
     let remedy = "see the host and the pid of a crashed attempt; check the memory limit and the grace period of that pod";
     Ok((deaths > CRASHES).then(|| Problem::new(Severity::Warning, "crashes", reason, remedy)))
-}
-
-/// A task may be gone by the time at which it is looked at.
-fn if_there<T>(read: Result<T>) -> Result<Option<T>> {
-    match read {
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-        read => read.map(Some),
-    }
 }

@@ -81,3 +81,11 @@ pub(crate) async fn tenants(pool: &Pool) -> Result<BTreeSet<String>> {
 pub(crate) fn of_tenant(pool: &Pool, tenant: &str) -> Pool {
     if tenant.is_empty() { pool.clone() } else { pool.for_tenant(tenant) }
 }
+
+/// A task may be gone by the time at which it is looked at.
+pub(crate) fn if_there<T>(read: Result<T>) -> Result<Option<T>> {
+    match read {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        read => read.map(Some),
+    }
+}

@@ -15,13 +15,18 @@ pub(crate) struct Confirm {
     pub(crate) dry_run: bool,
 }
 
+/// Whether a person is there to answer.
+pub(crate) fn can_ask() -> bool {
+    stdin().is_terminal() && stderr().is_terminal()
+}
+
 impl Confirm {
     /// Whether to make a change, such as "delete 12 tasks": not in a dry run. It fails if nobody agrees.
     pub(crate) fn ask(&self, change: &str) -> Outcome<bool> {
         if self.dry_run || self.yes {
             return Ok(!self.dry_run);
         }
-        if !stdin().is_terminal() || !stderr().is_terminal() {
+        if !can_ask() {
             return Err(Failure::Failed(format!(
                 "this would {change}; without a terminal, confirm it with --yes"
             )));

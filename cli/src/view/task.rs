@@ -21,7 +21,7 @@ pub(crate) fn row(task: &Task, info: &TaskInfo) -> Value {
         "worker": info.worker.map(|id| format!("{id:x}")),
         "starts": info.starts, "failures": info.failures, "crashes": info.crashes, "error": info.error,
         "enqueued_at": info.enqueued, "due_at": info.due, "started_at": info.started, "ended_at": info.ended,
-        "size": info.size, "cancelling": info.cancelling,
+        "size": info.size, "cancelling": info.cancelling, "parent": info.parent,
     })
 }
 
@@ -94,9 +94,10 @@ pub(crate) async fn details(task: &Task, most: usize) -> Result<Value> {
 /// Its payload, its headers and its result. They may be large, and seldom change.
 #[boxed]
 pub(crate) async fn data(task: &Task) -> Result<Value> {
-    let (payload, result) = match task.info().await?.state {
-        TaskState::Done => (Value::Null, if_kept(task.result_within(RESULT_TIMEOUT).await)?),
-        _ => (if_kept(task.payload().await)?, Value::Null),
+    let payload = if_kept(task.payload().await)?;
+    let result = match task.info().await?.state {
+        TaskState::Done => if_kept(task.result_within(RESULT_TIMEOUT).await)?,
+        _ => Value::Null,
     };
     let headers = match task.headers().await {
         Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),

@@ -12,6 +12,7 @@ use super::Pool;
 use super::cascade::Cascade;
 use super::filter::TaskFilter;
 use super::info::TaskState;
+use super::repair::Repair;
 use super::scan::{Order, PAGE, Scan};
 use super::shared::after;
 
@@ -21,7 +22,8 @@ use super::shared::after;
 pub struct BulkResult {
     /// How many tasks have matched in this call.
     pub matched: u64,
-    /// How many of them were changed. The others had changed meanwhile, or their unique name was taken.
+    /// How many of them were changed. The others had changed meanwhile, their unique name was taken, or their
+    /// workflow had gone on without them.
     pub changed: u64,
     /// How many tasks were looked at, with the earlier calls.
     pub scanned: u64,
@@ -161,6 +163,14 @@ impl Pool {
                 return Err(after(changed, Error::new(ErrorKind::Limited, message)));
             }
             tasks.sort_by_key(|task| task.head.order); // tasks of one key start in their order
+            if action == Action::Resume && filter.id.is_none() {
+                let given_up = tasks.extract_if(.., |task| !task.head.state.is_timed()).collect();
+                let _pass = self.shared.enter()?;
+                changed += Repair::new(&self.shared)
+                    .resume_many(given_up)
+                    .await
+                    .map_err(|error| after(changed, error))?;
+            }
             let changes: Vec<_> = tasks.iter().map(|task| self.change(action, task)).collect();
             let outcomes = join_all(changes).await;
             changed += outcomes.iter().flatten().count();

@@ -1,6 +1,6 @@
 //! The checkpoints of a task from outside: reading them, and sending a signal.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
@@ -8,10 +8,13 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_model::map::value::Deadline;
 use ponos_pool_model::pool::checkpoint::{
-    CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Stored, Summary,
+    CANCEL_SIGNAL, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Stored, Summary,
 };
 use ponos_pool_model::pool::command::{Command, Reply, Signal};
-use ponos_pool_model::pool::keys::{self, Fields, part};
+use ponos_pool_model::pool::journal::Snapshot;
+use ponos_pool_model::pool::keys::{self, Fields, Key, part};
+use ponos_pool_model::pool::mailbox::{Envelope, mailbox_of};
+use ponos_pool_model::pool::replay::events::Event;
 use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{FORMAT, NEVER, records};
 use smol_str::SmolStr;
@@ -54,6 +57,7 @@ impl CheckpointInfo {
         let ended = checkpoint.ended_by(now);
         let has_slept = checkpoint.is_pending() && ended.is_some();
         let text = |bytes: &[u8]| (!bytes.is_empty()).then(|| String::from_utf8_lossy(bytes).into_owned());
+        let value = if mailbox_of(&name).is_some() { Envelope::open(value).message.payload } else { value };
         Self {
             name: name.into(),
             kind: checkpoint.kind,
@@ -69,7 +73,39 @@ impl CheckpointInfo {
     }
 }
 
+/// As the summary counts them.
+pub(super) fn count_of(checkpoints: &BTreeMap<SmolStr, Stored>) -> usize {
+    checkpoints.values().filter(|stored| stored.checkpoint.order > 0).count()
+}
+
 impl Shared {
+    /// The checkpoints and the events of a task.
+    #[boxed]
+    pub(super) async fn snapshot(&self, task: &records::Task) -> Result<Snapshot> {
+        let entries = self.checkpoint_entries(task).await?;
+        let prefix = keys::parts(task).then(part::EVENTS);
+        let pages: Vec<_> = entries.iter().filter(|entry| entry.starts_with(&prefix)).cloned().collect();
+        let (listed, events) =
+            tokio::join!(biased; self.listed_checkpoints(task, &entries), self.read_events(&pages));
+        let (summary, checkpoints) = listed?;
+        let checkpoints = checkpoints.into_iter().collect();
+        // A signal has come behind the list of names, and its notice follows.
+        let news = if count_of(&checkpoints) < summary.count as usize { 0 } else { summary.news };
+        Ok(Snapshot { news, checkpoints, events: events?, last_page: Key::new() })
+    }
+
+    pub(super) async fn read_events(&self, pages: &[Key]) -> Result<Vec<Event>> {
+        let pages = self.get(pages).await?.into_iter().flatten();
+        let pages: Option<Vec<Vec<Event>>> = pages.map(Wire::decode).collect();
+        Ok(pages.ok_or_else(|| Error::internal("the events of the task are unreadable"))?.concat())
+    }
+
+    /// The names of the children that have not ended, and that end with this task.
+    pub(super) async fn live_children(&self, task: &records::Task) -> Result<Vec<SmolStr>> {
+        let prefix = keys::parts(task).then(part::CHILD);
+        Ok(self.entries(&prefix).await?.iter().map(|entry| keys::text(&entry[prefix.len()..])).collect())
+    }
+
     /// All checkpoints of a task, oldest first. The summary is not newer than they are.
     #[boxed]
     pub(super) async fn checkpoints(
@@ -80,7 +116,7 @@ impl Shared {
     }
 
     /// The entries of a task's checkpoints and events.
-    pub(super) async fn checkpoint_entries(&self, task: &records::Task) -> Result<Vec<keys::Key>> {
+    pub(super) async fn checkpoint_entries(&self, task: &records::Task) -> Result<Vec<Key>> {
         self.entries_from(&keys::parts(task).then(part::TRANSIENT), keys::parts(task).then(part::CHECKPOINT))
             .await
     }
@@ -90,10 +126,10 @@ impl Shared {
     pub(super) async fn listed_checkpoints(
         &self,
         task: &records::Task,
-        entries: &[keys::Key],
+        entries: &[Key],
     ) -> Result<(Summary, Vec<(SmolStr, Stored)>)> {
         let parts = keys::parts(task);
-        let name_in = |entry: &keys::Key| {
+        let name_in = |entry: &Key| {
             let part = &entry[parts.len()..];
             part.strip_prefix(part::CHECKPOINT).or_else(|| part.strip_prefix(part::STEP)).map(keys::text)
         };
@@ -151,6 +187,11 @@ impl Task {
     async fn send(&self, name: &str, value: Bytes) -> Result<()> {
         let (_pass, shared) = (self.shared.enter()?, &self.shared);
         check_name("the name", name)?;
+        if name == CANCEL_SIGNAL {
+            return Err(Error::invalid(format!(
+                "the signal {CANCEL_SIGNAL:?} is reserved: cancel the task instead"
+            )));
+        }
         shared.check_size("the signal", &value)?;
         if !shared.may_upgrade().await? {
             return Err(Error::conflict(OLD_RELEASE));
@@ -184,8 +225,8 @@ impl Task {
         Err(Error::conflict(refusal))
     }
 
-    /// Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind
-    /// [keeps](super::KindOptions::keep_checkpoints) them.
+    /// Returns its checkpoints, oldest first. A task that is done or cancelled has them while its
+    /// [record](super::WorkOptions::keep_record_bytes) is kept.
     ///
     /// *Errors*: as [`Task::info`]. *Cost*: three round trips, and one more for every 125 checkpoints.
     #[boxed]

@@ -4,15 +4,18 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use ponos_macros::boxed;
-use ponos_model::error::{Error, ErrorKind, Result, excerpt};
+use ponos_model::error::{Error, Result, excerpt};
 use ponos_model::map::value::Deadline;
 use ponos_pool_model::pool::NEVER;
+use ponos_pool_model::pool::checkpoint::{CANCEL_SIGNAL, StepFailure};
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::{self, Cause, Head, State};
 use ponos_pool_model::pool::task::{Options, is_shadow};
+use ponos_pool_model::pool::wire::Wire;
 
 use super::Pool;
-use super::shared::{Shared, after};
+use super::repair::Repair;
+use super::shared::Shared;
 use super::task::{Task, gone};
 
 /// How many predecessors are searched for a dead one.
@@ -85,7 +88,7 @@ pub struct TaskInfo {
     pub failures: u32,
     /// How often its worker died while it was running; for a resident, since it handled messages last.
     pub crashes: u32,
-    /// Why it was given up, or cannot start because of a dead predecessor; otherwise the error of its last failure.
+    /// Why it was given up, or cannot start because of a dead predecessor; otherwise the error of its last failure, or of its failing step.
     pub error: Option<String>,
     /// The progress that its handler has reported last.
     pub progress: Bytes,
@@ -105,6 +108,8 @@ pub struct TaskInfo {
     pub size: usize,
     /// Whether it was cancelled, and its handler has not returned yet.
     pub cancelling: bool,
+    /// The id of the task that has started it as a child, or for whose death it was added.
+    pub parent: Option<String>,
 }
 
 impl TaskState {
@@ -174,6 +179,10 @@ pub(super) fn started(head: &Head) -> Option<Deadline> {
     Deadline::new(head.fence / 1_000).filter(|_| head.starts > 0 && head.fence >= head.order)
 }
 
+fn error_keys(task: &records::Task) -> [keys::Key; 2] {
+    [part::ERROR, part::STEP_FAILURE].map(|name| keys::parts(task).then(name))
+}
+
 impl Shared {
     /// The error of a task's last failure.
     pub(super) async fn last_error(&self, task: &records::Task) -> Result<Option<String>> {
@@ -181,13 +190,29 @@ impl Shared {
         Ok(error.map(|error| String::from_utf8_lossy(&error).into_owned()))
     }
 
-    /// The same of several tasks, with the reasons for which they were given up. It is empty for a task that has neither.
+    /// The error that matters now. `next` gives the values of its [`error_keys`].
+    fn current_error(&self, task: &records::Task, mut next: impl FnMut() -> Option<Bytes>) -> Option<String> {
+        let own = next();
+        let of_step = next().and_then(|stored| self.step_failure(task, stored));
+        let error = of_step.map(|failure| failure.error).or(own)?;
+        Some(String::from_utf8_lossy(&error).into_owned())
+    }
+
+    /// Decodes the failure of a step, unless it is old or the task has failed itself.
+    pub(super) fn step_failure(&self, task: &records::Task, stored: Bytes) -> Option<StepFailure> {
+        let goes_on =
+            !task.head.state.has_ended() && !matches!(task.head.state, State::Retrying | State::Parked);
+        StepFailure::decode(stored).filter(|failure| goes_on && failure.is_current(self.engine.now()))
+    }
+
+    /// The errors of several tasks, with the reasons for which they were given up. It is empty for a task that has neither.
     pub(super) async fn errors(&self, tasks: &[records::Task]) -> Result<Vec<String>> {
         let mut errors = Vec::with_capacity(tasks.len());
         for tasks in tasks.chunks(ERRORS) {
-            let keys: Vec<_> = tasks.iter().map(|task| keys::parts(task).then(part::ERROR)).collect();
-            for (task, error) in tasks.iter().zip(self.get(&keys).await?) {
-                let error = error.map(|error| String::from_utf8_lossy(&error).into_owned());
+            let keys: Vec<_> = tasks.iter().flat_map(error_keys).collect();
+            let mut parts = self.get(&keys).await?.into_iter();
+            for task in tasks {
+                let error = self.current_error(task, || parts.next().flatten());
                 errors.push(reason(task, error.as_deref()).or(error).unwrap_or_default());
             }
         }
@@ -224,8 +249,10 @@ impl Shared {
 
     #[boxed]
     pub(super) async fn infos(&self, tasks: &[records::Task]) -> Result<Vec<TaskInfo>> {
-        let keys =
-            |task: &records::Task| [part::ERROR, part::PROGRESS].map(|name| keys::parts(task).then(name));
+        let keys = |task: &records::Task| {
+            let cancel = keys::parts(task).then(part::STEP).then(CANCEL_SIGNAL);
+            error_keys(task).into_iter().chain([keys::parts(task).then(part::PROGRESS), cancel])
+        };
         let keys: Vec<_> = tasks.iter().filter(|task| task.head.has_parts).flat_map(keys).collect();
         let (mut parts, mut infos) = (self.get(&keys).await?.into_iter(), Vec::new());
         let any_waits = tasks.iter().any(|task| TaskState::of(task.head.state).waits());
@@ -233,8 +260,9 @@ impl Shared {
         let tasks = self.with_groups(tasks).await?;
         for task @ records::Task { head, spec, .. } in &tasks {
             let mut next = || if head.has_parts { parts.next().flatten() } else { None };
-            let (error, progress) =
-                (next().map(|error| String::from_utf8_lossy(&error).into_owned()), next());
+            let error = self.current_error(task, &mut next);
+            let progress = next();
+            let is_compensating = next().is_some() && !head.state.has_ended();
             let is_blocked = head.state == State::Blocked && !spec.ends_batch();
             let reason =
                 if is_blocked { self.dead_predecessor(task).await? } else { reason(task, error.as_deref()) };
@@ -261,7 +289,8 @@ impl Shared {
                 ended: Deadline::new(head.at / 1_000)
                     .filter(|_| head.state.has_ended() || head.state == State::Parked),
                 size: head.size as usize,
-                cancelling: head.cancelled && head.state.runs(),
+                cancelling: is_compensating || (head.cancelled && head.state.runs()),
+                parent: task.origin().map(|origin| origin.id.into()),
             });
         }
         Ok(infos)
@@ -333,16 +362,7 @@ impl Pool {
                 return Err(Error::invalid(format!("state={state} must be dead, parked or retrying")));
             }
             let _pass = self.shared.enter()?;
-            let (mut found, mut resumed) = (self.shared.first_tasks(state, most).await?, 0);
-            found.sort_by_key(|task| task.head.order); // tasks of one key start in their order
-            for task in found {
-                match self.handle(task.id).resume(None).await {
-                    Ok(()) => resumed += 1,
-                    Err(error) if matches!(error.kind(), ErrorKind::Conflict | ErrorKind::NotFound) => {}
-                    Err(error) => return Err(after(resumed, error)),
-                }
-            }
-            Ok(resumed)
+            Repair::new(&self.shared).resume_many(self.shared.first_tasks(state, most).await?).await
         };
         resumed.await.map_err(|error| error.at("pool.resume_all", self.name()))
     }

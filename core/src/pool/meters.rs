@@ -16,7 +16,7 @@ pub(crate) struct PoolMeters {
 pub(super) struct KindMeters {
     wait: Histogram,
     run: Histogram,
-    errors: Counter,
+    pub(super) errors: Counter,
 }
 
 impl KindMeters {

@@ -167,6 +167,8 @@ pub struct TaskOptions {
     pub headers: Vec<(String, Bytes)>,
     /// Whether its result is kept for [`Task::result`](super::Task::result). Default: as its kind says, or yes.
     pub keep_result: Option<bool>,
+    /// Whether it goes on after the task that has [started](super::Job::start) it as a child. Default: it is cancelled then.
+    pub detached: bool,
     /// Whether the retries and the backoff were set, even if to their usual values. Then the defaults of its kind do not apply.
     is_set: (bool, bool),
     /// Whether the priority was set to 0. Then a child does not get that of its parent.
@@ -324,6 +326,13 @@ impl TaskOptions {
         self
     }
 
+    /// Lets a child outlive its parent.
+    #[must_use]
+    pub const fn detached(mut self) -> Self {
+        self.detached = true;
+        self
+    }
+
     /// Adds a header. It replaces one of the same name.
     #[must_use]
     pub fn header(mut self, name: &str, value: impl Into<Bytes>) -> Self {
@@ -404,6 +413,10 @@ pub struct KindOptions {
     pub keep_checkpoints: bool,
     /// Whether the handler of a resident is cancelled as soon as the resident is stopped or moves.
     pub cancel_on_stop: bool,
+    /// Whether a cancel or an expiry reaches the handler as an error, after which it may run more steps.
+    pub compensates: bool,
+    /// The kind of the task that is added for each dead letter. An empty one ends that; without one, what is stored stays.
+    pub on_dead: Option<String>,
 }
 
 impl KindOptions {
@@ -453,7 +466,24 @@ impl KindOptions {
         self
     }
 
+    /// Lets the handler undo its steps after a cancel or an expiry: its waits, or its next step, fail with a `Conflict`. Later calls work.
+    /// The task ends when the handler returns, or fails with that error.
+    #[must_use]
+    pub const fn compensates(mut self) -> Self {
+        self.compensates = true;
+        self
+    }
+
+    /// Adds a task of this kind for each dead letter, with its payload, version, tenant and headers: see
+    /// [`Job::dead_letter`](super::Job::dead_letter).
+    #[must_use]
+    pub fn on_dead(mut self, kind: impl Into<String>) -> Self {
+        self.on_dead = Some(kind.into());
+        self
+    }
+
     pub(super) fn stored(&self) -> Result<Options> {
+        self.on_dead.iter().try_for_each(|kind| check_name("on_dead", kind))?;
         check_time_limit(self.time_limit)?;
         Ok(Options {
             retries: self.retries,
@@ -510,6 +540,9 @@ pub struct WorkOptions {
     /// How long after its end a task with an [own id](TaskOptions::id) is kept however many others end, so that the id protects
     /// against repeats. A shorter `keep_done_for` or `keep_dead_for` comes first. Default: 10 min.
     pub keep_ids_for: Duration,
+    /// How many bytes the whole pool keeps of the inputs and checkpoints of finished tasks; the oldest records go first.
+    /// Default: what is stored. That is 64 MiB for a new pool, and 0 for one from before release 0.4.0.
+    pub keep_record_bytes: Option<u64>,
 }
 
 impl Default for WorkOptions {
@@ -525,6 +558,7 @@ impl Default for WorkOptions {
             keep_dead_for: 14 * DAY,
             max_blocked: Duration::from_secs(600),
             keep_ids_for: Duration::from_secs(600),
+            keep_record_bytes: None,
         }
     }
 }

@@ -38,6 +38,8 @@ pub struct PoolInfo {
     /// How many tasks `blocked` and the ages may leave out. It is 0 unless more than 10,000 run, or wait for their key, for other tasks,
     /// for a timer or among other priorities.
     pub unexamined: u64,
+    /// How many dead letters have waited for over a minute for `on_dead`. That needs a worker of release 0.4.0 or later.
+    pub on_dead_backlog: u64,
 }
 
 /// The suspended tasks of one kind, group and version.
@@ -217,6 +219,7 @@ impl Pool {
                 kinds,
                 waiting,
                 unexamined: census.unexamined,
+                on_dead_backlog: shared.on_dead_backlog().await?,
                 blocked: shared.blocked(census).await?,
             })
         };

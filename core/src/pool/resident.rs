@@ -3,35 +3,16 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use ponos_base::time;
-use ponos_engine::Engine;
-use ponos_engine::reply::abandoned;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_pool_model::pool::command::{Claim, Command, Post, Reply};
 use ponos_pool_model::pool::task::Message;
 use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{TaskId, keys};
-use tokio::sync::oneshot;
 
 use super::Pool;
 use super::options::{TaskOptions, check_name};
 use super::task::Task;
-
-/// How often a caller that waits for an answer looks whether the resident has ended.
-const LOOK: Duration = Duration::from_millis(500);
-
-/// With what an answer begins, and what is sent if there is none.
-const GIVEN: u8 = 1;
-const MISSING: u8 = 0;
-
-/// Sends an answer to the program that has asked; nothing if there is none.
-pub(super) async fn answer(engine: &dyn Engine, to: String, answer: Option<Vec<u8>>) {
-    let said = answer.map_or_else(|| vec![MISSING], |answer| [&[GIVEN][..], &answer].concat());
-    if let Err(error) = engine.reply(to, said.into()).await {
-        tracing::debug!(%error, "an answer is lost: the program that has asked waits until its timeout");
-    }
-}
 
 /// Whether a resident can have this key.
 pub(super) fn check_key(key: &str) -> Result<()> {
@@ -135,26 +116,8 @@ impl Pool {
     /// time: the resident may still process the request then. *Cost*: as [`Pool::notify`], and the time of
     /// the resident.
     pub async fn ask(&self, key: &str, payload: impl Into<Bytes>, timeout: Duration) -> Result<Bytes> {
-        let asked = async {
-            let (deadline, (sender, reply)) = (time::after(timeout), oneshot::channel());
-            let listening = self.shared.engine.listen(&self.shared.id.scope, sender);
-            let address = time::within(deadline, "listening for the answer", listening).await?;
-            let message = Message { id: address.name().into(), asks: true, payload: payload.into() };
-            let resident = self.post(key, Some(message)).await?;
-            let reply = async {
-                tokio::select! {
-                    biased;
-                    said = reply => said.map_err(|_| self.shared.enter().err().unwrap_or_else(abandoned)),
-                    () = self.wait_for_end(&resident) => Ok(Bytes::from_static(&[MISSING])),
-                }
-            };
-            let said = time::within(deadline, "the answer", reply).await;
-            let said = said.map_err(|error| error.with_maybe_applied(true))?;
-            if said.first() != Some(&GIVEN) {
-                return Err(Error::not_found("the resident has given no answer"));
-            }
-            Ok(said.slice(1..))
-        };
+        let asked =
+            self.shared.ask("resident", payload.into(), timeout, |message| self.post(key, Some(message)));
         asked.await.map_err(|error: Error| error.at("pool.ask", self.name()))
     }
 
@@ -165,23 +128,6 @@ impl Pool {
     /// *Errors*: `NotFound` if there is none; `Closed`, `Timeout`, `Unavailable`. *Cost*: as [`Pool::notify`].
     pub async fn stop(&self, key: &str) -> Result<()> {
         self.post(key, None).await.map(drop).map_err(|error| error.at("pool.stop", self.name()))
-    }
-
-    /// Waits until a resident has ended, and for the answers that it may have sent just before.
-    #[boxed]
-    async fn wait_for_end(&self, id: &TaskId) {
-        let mut has_ended = false;
-        loop {
-            time::sleep_awake(time::awake() + LOOK).await;
-            if has_ended {
-                return;
-            }
-            has_ended = self
-                .shared
-                .task(id)
-                .await
-                .is_ok_and(|task| task.is_none_or(|task| task.head.state.has_ended()));
-        }
     }
 
     /// Says what was not found; other errors stay as they are.

@@ -1,19 +1,19 @@
-//! Resuming a task, with another payload or without some of its checkpoints.
+//! Running a task again: from where it has failed, without some of its checkpoints, or as a new task.
 
 use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
-use ponos_pool_model::pool::checkpoint::Summary;
-use ponos_pool_model::pool::command::{Command, Resume};
-use ponos_pool_model::pool::keys::{self, Fields, part};
-use ponos_pool_model::pool::records::State;
-use ponos_pool_model::pool::task::Options;
+use ponos_pool_model::pool::command::{Add, Command};
+use ponos_pool_model::pool::records::{Hold, InBatch, Spec};
+use ponos_pool_model::pool::task::{self, Options};
+use ponos_pool_model::pool::why::listed;
 use ponos_pool_model::pool::wire::Wire;
 use smol_str::SmolStr;
 
+use super::repair::Repair;
 use super::task::Task;
 
-/// Which checkpoints a resumed task forgets, so that their calls are made again. By default it keeps all.
+/// Which checkpoints a resumed task forgets, so that their calls are made again. By default only failed ones are.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub struct ResumeOptions {
@@ -48,7 +48,7 @@ impl ResumeOptions {
     }
 
     /// Which of these checkpoints, oldest first, are forgotten.
-    fn choose(&self, stored: &[SmolStr]) -> Result<Vec<SmolStr>> {
+    pub(super) fn choose(&self, stored: &[SmolStr]) -> Result<Vec<SmolStr>> {
         let mut named = self.forget.iter().chain(&self.forget_from).chain(self.keep.iter().flatten());
         if let Some(unknown) = named.find(|name| !stored.contains(&SmolStr::new(name))) {
             let (unknown, known) = (quoted(unknown), listed(stored));
@@ -64,77 +64,114 @@ impl ResumeOptions {
     }
 }
 
-/// The first names of a list, for a message.
-fn listed(names: &[SmolStr]) -> String {
-    const SHOWN: usize = 20;
-    let shown: Vec<_> = names.iter().take(SHOWN).map(|name| quoted(name)).collect();
-    match names.len() {
-        0 => "none".to_owned(),
-        1..=SHOWN => shown.join(", "),
-        count => format!("{} and {} more", shown.join(", "), count - SHOWN),
-    }
+/// What a [resume](Task::resume_with) would do, by the names of checkpoints.
+#[derive(Clone, Debug, PartialEq, Eq, Default)]
+#[non_exhaustive]
+pub struct ResumePlan {
+    /// The steps and children that have failed, and run again.
+    pub retried: Vec<String>,
+    /// Those that may have had their effect, and run again because they are forgotten.
+    pub repeated: Vec<String>,
+    /// Why the task will fail in the same way, unless its code has changed; and what to do instead.
+    pub obstacle: Option<String>,
+    /// Why the task as a whole may repeat an effect.
+    pub risk: Option<String>,
 }
 
 impl Task {
-    /// Starts a task again that is dead, parked or cancelled, with all its retries, and with another payload if there is one. It keeps
-    /// its checkpoints; with another payload, a warning names them. A cancelled task has lost its checkpoints, and begins anew.
+    /// Starts a task again that is dead, parked or cancelled, with all its retries, and with another payload if there is one.
     ///
-    /// *Errors*: `Conflict` in another state, and for a cancelled task that is a resident, followed others or keeps its checkpoints; `NotFound`, `Closed`,
-    /// `Timeout`, `Unavailable`. *Cost*: two round trips; up to five with a payload.
+    /// Only what has failed runs again, down through its children. Then parents that have failed with it go on too. An error stays if the
+    /// handler has begun other steps after it. A cancelled task whose record is not kept begins anew.
+    ///
+    /// *Errors*: `Conflict` in another state, after a compensation, and for a cancelled task that is a resident or followed others;
+    /// `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Consistency*: not atomic; after an error, call it again.
+    /// *Cost*: up to four round trips, and about seven for each generation of children and parents.
     pub async fn resume(&self, payload: Option<Bytes>) -> Result<()> {
         self.resume_with(payload, ResumeOptions::default()).await
     }
 
-    /// As [`Task::resume`], without the checkpoints that `options` choose. With those or a payload, it also applies to a task that is
-    /// [waiting](super::TaskState::Waiting). A child that is forgotten before it has ended is cancelled.
+    /// As [`Task::resume`], without the checkpoints that `options` choose. With those, a payload or a failing step, it also applies to a task
+    /// that is [waiting](super::TaskState::Waiting). A child that is forgotten before it has ended is cancelled.
     ///
     /// *Errors*: `Invalid` for the name of a checkpoint that the task does not have; as [`Task::resume`].
     #[boxed]
     pub async fn resume_with(&self, payload: Option<Bytes>, options: ResumeOptions) -> Result<()> {
         let resumed = async {
-            let (_pass, shared) = (self.shared.enter()?, &self.shared);
-            let mut resume = Resume { token: shared.new_token(), id: self.id.clone(), ..Resume::default() };
-            self.check_can_begin_anew().await?;
-            let has_chosen = options != ResumeOptions::default();
-            let mut names = Vec::new();
-            if payload.is_some() || has_chosen {
-                // If it has no body to keep, the engine says why it cannot be resumed.
-                let (task, body) = shared.or_gone(shared.task_with_body(&self.id).await?).await?;
-                if let Some(payload) = payload {
-                    shared.check_size("the payload", &payload)?;
-                    resume.body = Options::of_body(&body).unwrap_or_default().0.body(&payload);
-                }
-                names.extend(shared.checkpoints(&task).await?.1.into_iter().map(|(name, _)| name));
-                resume.forget = options.choose(&names)?;
+            let _pass = self.shared.enter()?;
+            let shared = &self.shared;
+            // If it has no body to keep, the engine says why it cannot be resumed.
+            let (task, body) = shared.or_gone(shared.task_with_body(&self.id).await?).await?;
+            let mut new_body = Bytes::new();
+            if let Some(payload) = payload {
+                shared.check_size("the payload", &payload)?;
+                new_body = Options::of_body(&body).unwrap_or_default().0.body(&payload);
             }
-            shared.apply(Command::Resume(resume)).await?;
-            if !has_chosen && !names.is_empty() {
+            let plan = shared.plan(task, &options, new_body).await?;
+            if !plan.body.is_empty() && options == ResumeOptions::default() && !plan.checkpoints.is_empty() {
                 tracing::warn!(
-                    pool = shared.id.name, id = ?self.id, checkpoints = listed(&names),
+                    pool = shared.id.name, id = ?self.id, checkpoints = listed(&plan.checkpoints),
                     "a task with a new payload keeps the checkpoints of the old one: say which to keep or to forget"
                 );
             }
-            Ok(())
+            Repair::new(shared).resume_one(plan).await
         };
         resumed.await.map_err(self.at("task.resume"))
     }
 
-    /// Says why the machine would refuse a cancelled task.
-    async fn check_can_begin_anew(&self) -> Result<()> {
-        let task = self.shared.tasks(std::slice::from_ref(&self.id)).await?.pop();
-        let Some(task) = task.filter(|task| task.head.state == State::Cancelled) else { return Ok(()) };
-        let mut records =
-            self.shared.get(&[keys::body(&*self.id), keys::parts(&task).then(part::SUMMARY)]).await?;
-        let summary = records.pop().flatten().and_then(Summary::decode).unwrap_or_default();
-        let Options { after, batch, .. } =
-            Options::of_body(&records.pop().flatten().unwrap_or_default()).unwrap_or_default().0;
-        let obstacle = if !after.is_empty() || batch != 0 {
-            "followed others, whose results it lost when it was cancelled"
-        } else if summary.keeps {
-            "keeps the checkpoints of its cancelled run"
-        } else {
-            return Ok(());
+    /// Says what [`Task::resume_with`] would run again, and changes nothing.
+    ///
+    /// *Errors*: as [`Task::resume_with`]. *Cost*: about five round trips, and as many for each parent.
+    #[boxed]
+    pub async fn plan_resume(&self, options: ResumeOptions) -> Result<ResumePlan> {
+        let planned = async {
+            let _pass = self.shared.enter()?;
+            let task = self.shared.or_gone(self.shared.task(&self.id).await?).await?;
+            let abandoned = Repair::new(&self.shared).abandonment(&task).await?;
+            let shown = self.shared.plan(task, &options, Bytes::new()).await?.shown;
+            Ok(ResumePlan { risk: abandoned.or(shown.risk), ..shown })
         };
-        Err(Error::conflict(format!("the task {obstacle}: enqueue it again")))
+        planned.await.map_err(self.at("task.plan_resume"))
+    }
+
+    /// Adds a new task with the kind, payload, tenant, key, priority, retries and headers of this one, which has to have ended.
+    /// All its steps run again, with new [tokens](super::Job::token_of).
+    ///
+    /// *Errors*: `Conflict` if it has not ended, is a resident, or has followed other tasks; `NotFound` if its
+    /// [record](super::WorkOptions::keep_record_bytes) is not kept; those of [`Pool::enqueue`](super::Pool::enqueue). *Cost*: three round trips.
+    #[boxed]
+    pub async fn run_again(&self) -> Result<Self> {
+        let added = async {
+            let _pass = self.shared.enter()?;
+            let (task, options, payload) = self.input().await?;
+            if !task.head.state.has_ended() {
+                return Err(Error::conflict("the task has not ended: wait for it, or cancel it first"));
+            }
+            if task.is_resident()
+                || !options.after.is_empty()
+                || task.spec.ends_batch()
+                || task.dead_letter().is_some()
+            {
+                return Err(Error::conflict(
+                    "the task is a resident, or needs the tasks that it has followed: add it from your program",
+                ));
+            }
+            let spec = Spec {
+                batch: InBatch::No,
+                hold: Hold::None,
+                unique: "".into(),
+                alias: "".into(),
+                ..task.spec
+            };
+            let id = task::id(&spec.tenant, &self.shared.new_name());
+            let add = Add {
+                spec: spec.encode(),
+                tasks: vec![(id.clone(), options.body(&payload))],
+                ..Add::default()
+            };
+            self.shared.apply(Command::Add(add)).await?;
+            Ok(Self { shared: self.shared.clone(), id, is_new: true })
+        };
+        added.await.map_err(self.at("task.run_again"))
     }
 }

@@ -28,7 +28,7 @@ pub(super) enum Order {
 /// A scan in progress.
 pub(super) struct Scan<'a> {
     shared: &'a Shared,
-    filter: TaskFilter,
+    pub(super) filter: TaskFilter,
     order: Order,
     /// The states that are left, the current one first.
     states: Vec<State>,

@@ -9,10 +9,12 @@ use ponos_engine::pool::Topic;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_pool_model::pool::TaskId;
+use ponos_pool_model::pool::archive::Archived;
 use ponos_pool_model::pool::command::{Command, Reply};
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::{self, State};
 use ponos_pool_model::pool::task::{Options, Outcome, is_id};
+use ponos_pool_model::pool::wire::Wire;
 
 use super::Pool;
 use super::options::TaskOptions;
@@ -133,11 +135,12 @@ impl Task {
 
     /// Returns its payload, for example to export or correct a task that was given up.
     ///
-    /// *Errors*: as [`Task::info`]; `NotFound` also if it is done: then only its result is kept. *Cost*: one round trip.
+    /// *Errors*: as [`Task::info`]; `NotFound` also if it is done, and its [record](super::WorkOptions::keep_record_bytes) is not kept.
+    /// *Cost*: one round trip; two if it is done.
     pub async fn payload(&self) -> Result<Bytes> {
         let payload = async {
             let _pass = self.shared.enter()?;
-            Ok(self.body().await?.1)
+            Ok(self.input().await?.2)
         };
         payload.await.map_err(self.at("task.payload"))
     }
@@ -148,19 +151,26 @@ impl Task {
     pub async fn headers(&self) -> Result<Vec<(String, Bytes)>> {
         let headers = async {
             let _pass = self.shared.enter()?;
-            Ok(self.body().await?.0.headers.into_iter().map(|(name, value)| (name, value.into())).collect())
+            Ok(self.input().await?.1.headers.into_iter().map(|(name, value)| (name, value.into())).collect())
         };
         headers.await.map_err(self.at("task.headers"))
     }
 
-    /// Its options and its payload.
+    /// The task with its options and its payload.
     #[boxed]
-    async fn body(&self) -> Result<(Options, Bytes)> {
-        let (task, body) = self.shared.or_gone(self.shared.task_with_body(&self.id).await?).await?;
+    pub(super) async fn input(&self) -> Result<(records::Task, Options, Bytes)> {
+        let (task, mut body) = self.shared.or_gone(self.shared.task_with_body(&self.id).await?).await?;
         if task.head.state == State::Done {
-            return Err(Error::not_found("the task is done, and only its result is kept"));
+            let archived = self.shared.get(&[keys::archived(task.head.at)]).await?.pop().flatten();
+            let missing = || {
+                Error::not_found(
+                    "the task is done, and only its result is kept: see keep_record_bytes of the workers",
+                )
+            };
+            body = archived.and_then(Archived::decode).ok_or_else(missing)?.body;
         }
-        Options::of_body(&body).ok_or_else(|| super::reads::unreadable(&self.id))
+        let (options, payload) = task.input(&body).ok_or_else(|| super::reads::unreadable(&self.id))?;
+        Ok((task, options, payload))
     }
 
     /// Ends the run that was left open at this start.
@@ -241,7 +251,8 @@ impl Task {
     }
 
     /// Cancels the task. If it waits, it does not start. If it runs, its handler is
-    /// [notified](super::Job::cancelled), and it is not retried. A task whose stored record is unreadable is deleted.
+    /// [notified](super::Job::cancelled), and it is not retried. One that [compensates](super::KindOptions::compensates) ends when it has done so.
+    /// A task whose stored record is unreadable is deleted.
     ///
     /// *Errors*: `NotFound` if it ended long ago; `Closed`, `Timeout`, `Unavailable`. *Consistency*:
     /// idempotent. *Cost*: one round trip; three if it runs. If the last worker of the pool has died with it, this waits for a
@@ -378,7 +389,7 @@ impl Handle<Shared> {
     /// Ends a task that is open.
     #[boxed]
     pub(super) async fn complete(&self, task: &records::Task, body: &Bytes, outcome: Outcome) -> Result<()> {
-        let options = Options::of_body(body).unwrap_or_default().0;
+        let options = task.input(body).unwrap_or_default().0;
         let end = task.end(&options, outcome, self.engine.now(), time::random_u64());
         self.apply(Command::Complete(end)).await.map(drop).map_err(|error| match error.kind() {
             ErrorKind::Fenced => not_open().with_maybe_applied(error.maybe_applied()),

@@ -5,12 +5,13 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, excerpt, quoted};
 use ponos_model::why::{WaitCause, Why};
 use ponos_pool_model::pool::checkpoint::Checkpoint;
+use ponos_pool_model::pool::journal::Journal;
 use ponos_pool_model::pool::keys::{Fields, part};
 use ponos_pool_model::pool::records::{self, Inbox, Line, Spec, State};
 use ponos_pool_model::pool::task::Options;
 use ponos_pool_model::pool::why::{Facts, deadlock, why};
 use ponos_pool_model::pool::wire::Wire;
-use ponos_pool_model::pool::{TaskId, checkpoint, keys};
+use ponos_pool_model::pool::{TaskId, keys};
 use smol_str::SmolStr;
 
 use super::Pool;
@@ -77,24 +78,25 @@ impl Shared {
         Ok(Some((child, why)))
     }
 
-    /// The checkpoints that a suspended task may be waiting for.
-    async fn pending(&self, task: &records::Task) -> Result<Vec<(SmolStr, Checkpoint)>> {
-        if task.head.state != State::Waiting {
-            return Ok(Vec::new());
+    /// Adds what the checkpoints of a suspended task, or of one that was given up, say.
+    #[boxed]
+    async fn with_checkpoints(&self, task: &records::Task, mut facts: Facts) -> Result<Facts> {
+        if task.head.state == State::Waiting {
+            let snapshot = self.snapshot(task).await?;
+            let all =
+                snapshot.checkpoints.iter().map(|(name, stored)| (name.clone(), stored.checkpoint.clone()));
+            // A wait that an earlier run has left behind may have a time before that of the task.
+            facts.pending = all
+                .filter(|(_, checkpoint)| checkpoint.is_pending() && checkpoint.due >= task.head.at)
+                .collect();
+            facts.pending.sort_by_key(|(_, checkpoint)| checkpoint.order);
+            let (untaken, _) = Journal::new(snapshot).untaken_signals();
+            facts.untaken_signals = untaken.into_iter().map(|(name, _)| name).collect();
+        } else if matches!(task.head.state, State::Dead | State::Parked) {
+            facts.advice = self.advice_against_retry(task).await?;
+            facts.live_children = self.live_children(task).await?;
         }
-        let all = self.checkpoints(task).await?.1.into_iter().map(|(name, stored)| (name, stored.checkpoint));
-        // A wait that an earlier run has left behind may have a time before that of the task.
-        Ok(all.filter(|(_, checkpoint)| checkpoint.is_pending() && checkpoint.due >= task.head.at).collect())
-    }
-
-    /// The checkpoint whose stored error has made a handler give its task up.
-    async fn failed_checkpoint(&self, task: &records::Task) -> Result<Option<SmolStr>> {
-        let is_given_up = matches!(task.head.state, State::Dead | State::Parked);
-        let Some(error) = (if is_given_up { self.last_error(task).await? } else { None }) else {
-            return Ok(None);
-        };
-        let mut names = self.checkpoints(task).await?.1.into_iter().map(|(name, _)| name);
-        Ok(names.find(|name| error.contains(&checkpoint::subject(name))))
+        Ok(facts)
     }
 
     /// How many messages a resident has not processed.
@@ -115,7 +117,7 @@ impl Shared {
         names.extend(keys::key_limit_of(task));
         let error = self.last_error(task).await?.map(|error| excerpt(first_line(&error)));
         let is_queued = matches!(head.state, State::Ready | State::InLine | State::Held);
-        Ok(Facts {
+        let facts = Facts {
             limits: self.limit_facts(names).await?,
             ahead: if is_queued { self.count(keys::queue_of(&entry), &entry).await? } else { 0 },
             failure: if head.state == State::Retrying {
@@ -123,11 +125,10 @@ impl Shared {
             } else {
                 super::info::explain(task, error)
             },
-            pending: self.pending(task).await?,
-            failed: self.failed_checkpoint(task).await?,
             messages: self.unprocessed(task).await?,
             ..self.surroundings().await?
-        })
+        };
+        self.with_checkpoints(task, facts).await
     }
 
     /// The task that has taken a key last, if it still holds it.

@@ -69,6 +69,7 @@ from ..records import (
     Published,
     Reconciled,
     Redriven,
+    ResumePlan,
     RingEvent,
     RingStatus,
     ScheduleInfo,
@@ -1284,6 +1285,8 @@ class Pool(Held[V]):
         any_worker: bool = False,
         headers: Headers | None = None,
         keep_result: bool | None = None,
+        retry_after_max: float | timedelta | None = None,
+        detached: bool = False,
     ) -> Task[V]:
         """Adds a task. A worker that has a handler for its kind runs it, now or as soon as there is one.
 
@@ -1299,7 +1302,7 @@ class Pool(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to `retry_after_max`, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -1312,6 +1315,8 @@ class Pool(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 
         Errors: `ConflictError` if its `unique` name is taken, or a task of another kind has its `task_id`;
         `LimitedError` if too many wait; `NotFoundError` if a task in `after` is not kept any more.
@@ -1356,6 +1361,8 @@ class Pool(Held[V]):
                     any_worker,
                     headers,
                     keep_result,
+                    retry_after_max,
+                    detached,
                 ],
             ),
             self._codec,
@@ -1390,6 +1397,8 @@ class Pool(Held[V]):
         any_worker: bool = False,
         headers: Headers | None = None,
         keep_result: bool | None = None,
+        retry_after_max: float | timedelta | None = None,
+        detached: bool = False,
     ) -> Batch:
         """Adds 1 to 1,000 tasks of a kind in one atomic step: all or none. The `task_id` is the id of them together;
         `unique` and `after` do not apply.
@@ -1406,7 +1415,7 @@ class Pool(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to `retry_after_max`, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -1419,6 +1428,8 @@ class Pool(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 
         Errors: as `enqueue`. `InvalidError` also for another number of tasks, or more than 8 MiB; `LimitedError` if a
         tenant or a kind may not have so many more waiting tasks.
@@ -1456,6 +1467,8 @@ class Pool(Held[V]):
                     any_worker,
                     headers,
                     keep_result,
+                    retry_after_max,
+                    detached,
                 ],
             )
         )
@@ -1491,6 +1504,8 @@ class Pool(Held[V]):
         any_worker: bool = False,
         headers: Headers | None = None,
         keep_result: bool | None = None,
+        retry_after_max: float | timedelta | None = None,
+        detached: bool = False,
     ) -> Batch:
         """Adds tasks as `enqueue_many` does, and one of the kind `then` that starts when all of them have ended.
         `batch_succeeded` and `batch_failed` tell its handler how they ended, and `results` what they returned. It has
@@ -1508,7 +1523,7 @@ class Pool(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to `retry_after_max`, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -1521,6 +1536,8 @@ class Pool(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 
         Errors: as `enqueue_many`.
         Cost: one round trip for all.
@@ -1558,6 +1575,8 @@ class Pool(Held[V]):
                     any_worker,
                     headers,
                     keep_result,
+                    retry_after_max,
+                    detached,
                 ],
             )
         )
@@ -1593,6 +1612,8 @@ class Pool(Held[V]):
         any_worker: bool = False,
         headers: Headers | None = None,
         keep_result: bool | None = None,
+        retry_after_max: float | timedelta | None = None,
+        detached: bool = False,
         then_priority: int | None = None,
         then_version: int | None = None,
         then_key: str | None = None,
@@ -1614,7 +1635,7 @@ class Pool(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to `retry_after_max`, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -1627,6 +1648,8 @@ class Pool(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
             then_priority: The `priority` of the last task. Default: that of the batch.
             then_version: The `version` of the last task. Default: that of the batch.
             then_key: The `key` of the last task. Default: none.
@@ -1667,6 +1690,8 @@ class Pool(Held[V]):
                     any_worker,
                     headers,
                     keep_result,
+                    retry_after_max,
+                    detached,
                     then_priority,
                     then_version,
                     then_key,
@@ -1707,6 +1732,7 @@ class Pool(Held[V]):
         version: int | None = None,
         wait_for_room: float | timedelta | None = None,
         wait_for_start: float | timedelta | None = None,
+        retry_after_max: float | timedelta | None = None,
     ) -> Task[V]:
         """Starts a resident: a task that stays, with one handler in the whole pool for its key. It runs until it is
         stopped, or its handler returns. If its worker dies, it continues on another one, with the state that it has
@@ -1715,11 +1741,12 @@ class Pool(Held[V]):
         Args:
             task_id: Its id. If it is started again with the same id, it is the same resident. Default: a random id.
             tenant: The tenant, such as a customer, that it belongs to. Default: none.
-            retry_after: The pause before its handler starts again after its first failure. It doubles with each failure, up to 5 minutes. In seconds. Default: 1 s.
+            retry_after: The pause before its handler starts again after its first failure. It doubles with each failure, up to `retry_after_max`. In seconds. Default: 1 s.
             moves: When it may move to another worker because workers have joined: always (`always`, the default: its handler gets no more messages), while it waits for a message (`idle`), or never (`never`). When its worker closes, it moves in any case.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
             wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             wait_for_start: How long the call waits for a worker to start it; `wait_ready` of its task also waits for its handler. After a timeout it is still stored, and starts later. In seconds. Default: the call returns as soon as it is stored.
+            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
 
         Errors: `ConflictError` if the key has a resident.
         Consistency: as `enqueue`.
@@ -1750,7 +1777,16 @@ class Pool(Held[V]):
                 kind,
                 key,
                 self._encode(payload),
-                [task_id, tenant, retry_after, moves, version, wait_for_room, wait_for_start],
+                [
+                    task_id,
+                    tenant,
+                    retry_after,
+                    moves,
+                    version,
+                    wait_for_room,
+                    wait_for_start,
+                    retry_after_max,
+                ],
             ),
             self._codec,
         )
@@ -1859,6 +1895,8 @@ class Pool(Held[V]):
         any_worker: bool = False,
         headers: Headers | None = None,
         keep_result: bool | None = None,
+        retry_after_max: float | timedelta | None = None,
+        detached: bool = False,
         cron: str | None = None,
         zone: str | None = None,
         skip_missing_hour: bool = False,
@@ -1886,7 +1924,7 @@ class Pool(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to `retry_after_max`, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -1899,6 +1937,8 @@ class Pool(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
             cron: A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily" or "@every 90s".
             zone: The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". Default: UTC.
             skip_missing_hour: A time that the clocks of `zone` jump over has no task. Default: its task is added at the moment of the change.
@@ -1946,6 +1986,8 @@ class Pool(Held[V]):
                 any_worker,
                 headers,
                 keep_result,
+                retry_after_max,
+                detached,
                 cron,
                 zone,
                 skip_missing_hour,
@@ -2175,6 +2217,8 @@ class Pool(Held[V]):
         any_worker: bool = False,
         headers: Headers | None = None,
         keep_result: bool | None = None,
+        retry_after_max: float | timedelta | None = None,
+        detached: bool = False,
     ) -> Statement:
         """Returns the statement that adds a task in a Postgres transaction of your own. The task exists when that
         commits, and not at all if it rolls back.
@@ -2194,7 +2238,7 @@ class Pool(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to `retry_after_max`, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -2207,6 +2251,8 @@ class Pool(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 
         Errors: `InvalidError` as for `enqueue`, and on other engines; `ClosedError`.
         Cost: none; the statement inserts one row.
@@ -2241,6 +2287,8 @@ class Pool(Held[V]):
                     any_worker,
                     headers,
                     keep_result,
+                    retry_after_max,
+                    detached,
                 ],
             )
         )
@@ -2342,6 +2390,7 @@ class Pool(Held[V]):
         max_blocked: float | timedelta | None = None,
         defaults: Mapping[str, KindOptions] | None = None,
         keep_ids_for: float | timedelta | None = None,
+        keep_record_bytes: int | None = None,
     ) -> Worker[V]:
         """Starts a worker: it runs tasks with these handlers, one for each kind, until it is closed. What a handler
         returns is the result of the task; if it fails, the task is retried. Any number of programs can do this, also
@@ -2362,8 +2411,9 @@ class Pool(Held[V]):
             keep_dead: How many dead letters are kept of each kind and tenant: the newest ones, this number times `slots`. Default: 1,000.
             keep_dead_for: How long it keeps dead letters. In seconds. Default: 14 days.
             max_blocked: How long a handler may block the thread that calls all handlers, before other workers take over. This worker joins again when it is free. In seconds. Default: 10 min.
-            defaults:  Defaults for the tasks of some kinds, by kind: `retries`, `retry_after`, `time_limit`, `keep_result`, `keep_checkpoints` and `cancel_on_stop`. They apply whichever program adds a task, unless it gives its own.
+            defaults:  Defaults for the tasks of some kinds, by kind, such as `retries`, `time_limit`, `compensates` and `on_dead`. They apply whichever program adds a task, unless it gives its own.
             keep_ids_for: How long after its end a task with a `task_id` is kept however many others end, so that the id protects against repeats. A shorter `keep_done_for` or `keep_dead_for` comes first. In seconds. Default: 10 min.
+            keep_record_bytes: How many bytes the whole pool keeps of the inputs and checkpoints of finished tasks; the oldest records go first. Default: what is stored. That is 64 MiB for a new pool, and 0 for one from before release 0.4.0.
 
         Errors: `InvalidError` without handlers; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: at least once: the tasks of a killed program run elsewhere after the lease.
@@ -2397,6 +2447,7 @@ class Pool(Held[V]):
                 max_blocked,
                 defaults,
                 keep_ids_for,
+                keep_record_bytes,
             ],
         )
 
@@ -2847,6 +2898,116 @@ class Pool(Held[V]):
         """
         do(self._ask, "pool.drain", worker)
 
+    def enqueue_and_notify(
+        self,
+        kind: str,
+        payload: V,
+        name: str,
+        message: V,
+        *,
+        task_id: str | None = None,
+        key: str | None = None,
+        at_once: int | None = None,
+        tenant: str | None = None,
+        priority: int | None = None,
+        delay: float | timedelta | None = None,
+        not_before: float | datetime | None = None,
+        expires: float | timedelta | None = None,
+        time_limit: float | timedelta | None = None,
+        retries: int | None = None,
+        retry_after: float | timedelta | None = None,
+        unique: str | None = None,
+        unique_until_start: bool = False,
+        unique_for: float | timedelta | None = None,
+        debounce: float | timedelta | None = None,
+        debounce_max: float | timedelta | None = None,
+        park: bool = False,
+        version: int | None = None,
+        wait_for_room: float | timedelta | None = None,
+        after: Topics = (),
+        moves: Literal["always", "idle", "never"] | None = None,
+        any_worker: bool = False,
+        headers: Headers | None = None,
+        keep_result: bool | None = None,
+        retry_after_max: float | timedelta | None = None,
+        detached: bool = False,
+    ) -> Task[V]:
+        """Sends a message to the mailbox `name` of the task with this `task_id`, and adds that task in the same step if
+        it does not exist. One that is done or cancelled is replaced.
+
+        Args:
+            task_id: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a random id.
+            key: Tasks of a tenant with the same key run one after the other, in the order in which they were added, on the key's worker. Default: none.
+            at_once: How many tasks of its key may run at the same time. Default: 1.
+            tenant: The tenant, such as a customer, that the task belongs to. Tenants share the workers fairly. Default: none.
+            priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0, or for the child of a durable function that of its parent.
+            delay: How long to wait before it may start. In seconds. Default: no delay.
+            not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
+            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
+            retries: How often it is retried after a failure. Default: as its kind says, or 5.
+            after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to `retry_after_max`, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+            unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
+            unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
+            unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
+            debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
+            debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
+            wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
+            moves: It matters only for residents: a running task never moves because workers join or leave.
+            any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
+            headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
+            keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+
+        Errors: `InvalidError` without a `task_id`, or with `unique` or `after`; `ConflictError` if the task is a dead
+        letter; those of `enqueue`.
+        Consistency: a task that ends without this message begins again with it.
+        Cost: one round trip; four to replace a task.
+        """
+        return Task(
+            do(
+                self._ask,
+                "pool.enqueue_and_notify",
+                kind,
+                self._encode(payload),
+                name,
+                self._encode(message),
+                [
+                    task_id,
+                    key,
+                    at_once,
+                    tenant,
+                    priority,
+                    delay,
+                    not_before,
+                    expires,
+                    time_limit,
+                    retries,
+                    retry_after,
+                    unique,
+                    unique_until_start,
+                    unique_for,
+                    debounce,
+                    debounce_max,
+                    park,
+                    version,
+                    wait_for_room,
+                    after,
+                    moves,
+                    any_worker,
+                    headers,
+                    keep_result,
+                    retry_after_max,
+                    detached,
+                ],
+            ),
+            self._codec,
+        )
+
     def _open(self, kind: Callable[[Any], T], *args: object) -> T:
         return kind(do(self._ask, *args))
 
@@ -2924,7 +3085,7 @@ class Task(Held[V]):
     def payload(self) -> V:
         """Returns its payload, for example to export or correct a task that was given up.
 
-        Errors: `NotFoundError` if it is done: then only its result is kept.
+        Errors: `NotFoundError` if it is done, and its record is not kept: see `keep_record_bytes`.
         """
         return (do(self._ask, "task.payload")).decoded()
 
@@ -2957,8 +3118,12 @@ class Task(Held[V]):
         forget_all: bool = False,
         keep: Topics = (),
     ) -> None:
-        """Starts it again after it was given up, parked or cancelled, with all its retries. If it is to forget
-        checkpoints, it may also be "waiting". A cancelled task has lost its checkpoints, and begins anew.
+        """Starts it again after it was given up, parked or cancelled, with all its retries. With a failing step, or to
+        forget checkpoints, it may also be "waiting".
+
+        Only what has failed runs again, down through its children. Then parents that have failed with it go on too.
+        An error stays if the handler has begun other steps after it. A cancelled task whose record is not kept begins
+        anew.
 
         Args:
             forget: It forgets these.
@@ -2966,8 +3131,8 @@ class Task(Held[V]):
             forget_all: It forgets all.
             keep: It forgets all but these.
 
-        Errors: `ConflictError` in another state, and for a cancelled task that is a resident, followed others or
-        keeps its checkpoints; `InvalidError` for the name of a checkpoint that it does not have.
+        Errors: `ConflictError` in another state, after a compensation, and for a cancelled task that is a resident or
+        followed others; `InvalidError` for the name of a checkpoint that it does not have.
         """
         do(self._ask, "task.resume", [forget, forget_from, forget_all, keep])
 
@@ -3067,13 +3232,64 @@ class Task(Held[V]):
         return Statement(*self._ask("task.signal_statement", name, encode_any(self._codec, value)))
 
     def checkpoints(self) -> list[CheckpointInfo]:
-        """Returns its checkpoints, oldest first. A task that is done or cancelled has none, unless its kind has
-        `keep_checkpoints`.
+        """Returns its checkpoints, oldest first. A task that is done or cancelled has them while its record is kept: see
+        `keep_record_bytes`.
 
         Errors: `NotFoundError` if it has ended long ago; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Cost: three round trips, and one more for every 125 checkpoints.
         """
         return [CheckpointInfo(*each) for each in do(self._ask, "task.checkpoints")]
+
+    def notify(self, name: str, value: V) -> None:
+        """Sends a message to the mailbox of this name. Its handler gets all messages of a mailbox in order, each once:
+        see `next_message`.
+
+        Errors: `ConflictError` if the task has ended; `LimitedError` above the limits of checkpoints;
+        `NotFoundError`, `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Consistency: when this returns, the message is stored with the task.
+        Cost: one round trip.
+        """
+        do(self._ask, "task.notify", name, self._encode(value))
+
+    def ask(self, name: str, value: V, within: float | timedelta) -> V:
+        """Sends a request to the mailbox of this name, and waits for the answer, at most for the time `within`.
+
+        Errors: as `notify`; `NotFoundError` also if it gives no answer; `TimeoutError` if no answer came in time: the
+        task may still process the request then.
+        Cost: as `notify`, and the time of the handler.
+        """
+        return (do(self._ask, "task.ask", name, self._encode(value), within)).decoded()
+
+    def run_again(self) -> str:
+        """Adds a new task with the kind, payload, tenant, key, priority, retries and headers of this one, and returns
+        its id. All its steps run again, with new tokens.
+
+        Errors: `ConflictError` if this one has not ended, is a resident, or has followed other tasks; `NotFoundError`
+        if its record is not kept; `LimitedError`, `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: three round trips.
+        """
+        return do(self._ask, "task.run_again")
+
+    def plan_resume(
+        self,
+        *,
+        forget: Topics = (),
+        forget_from: str | None = None,
+        forget_all: bool = False,
+        keep: Topics = (),
+    ) -> ResumePlan:
+        """Says what `resume` would run again with these options, and changes nothing.
+
+        Args:
+            forget: It forgets these.
+            forget_from: It forgets this one, and all that were stored after it.
+            forget_all: It forgets all.
+            keep: It forgets all but these.
+
+        Errors: as `resume`.
+        Cost: about five round trips, and as many for each parent.
+        """
+        return ResumePlan(*do(self._ask, "task.plan_resume", [forget, forget_from, forget_all, keep]))
 
     def watch_progress(self) -> Iterator[str]:
         """Yields the progress that its handler reports, until the task has ended: see `next_progress`."""
@@ -5223,6 +5439,8 @@ class Job(Held[V]):
         any_worker: bool = False,
         headers: Headers | None = None,
         keep_result: bool | None = None,
+        retry_after_max: float | timedelta | None = None,
+        detached: bool = False,
     ) -> str:
         """Adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has the
         same tenant, if the options name none.
@@ -5239,7 +5457,7 @@ class Job(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to `retry_after_max`, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -5252,6 +5470,8 @@ class Job(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 
         Errors: `FencedError` if another worker has the task by now: stop; those of the pool's `enqueue`.
         Consistency: when this returns, the child is stored. A replay gets the same id, and adds nothing. A retry adds
@@ -5288,6 +5508,8 @@ class Job(Held[V]):
                 any_worker,
                 headers,
                 keep_result,
+                retry_after_max,
+                detached,
             ],
         )
 
@@ -5486,6 +5708,8 @@ class Job(Held[V]):
         any_worker: bool = False,
         headers: Headers | None = None,
         keep_result: bool | None = None,
+        retry_after_max: float | timedelta | None = None,
+        detached: bool = False,
         timeout: float | timedelta | None = None,
         type: type[T],
     ) -> T:
@@ -5503,7 +5727,7 @@ class Job(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to `retry_after_max`, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -5516,6 +5740,8 @@ class Job(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
             timeout: How long it waits at most, counted from the first run that gets here. Then the child is cancelled, unless another task has added it or waits for it. In seconds. Default: no limit.
             type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
@@ -5554,6 +5780,8 @@ class Job(Held[V]):
         any_worker: bool = False,
         headers: Headers | None = None,
         keep_result: bool | None = None,
+        retry_after_max: float | timedelta | None = None,
+        detached: bool = False,
         timeout: float | timedelta | None = None,
         type: UnionType | None = None,
     ) -> Any: ...
@@ -5588,6 +5816,8 @@ class Job(Held[V]):
         any_worker: bool = False,
         headers: Headers | None = None,
         keep_result: bool | None = None,
+        retry_after_max: float | timedelta | None = None,
+        detached: bool = False,
         timeout: float | timedelta | None = None,
         type: object = None,
     ) -> Any:
@@ -5605,7 +5835,7 @@ class Job(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to `retry_after_max`, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -5618,6 +5848,8 @@ class Job(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
             timeout: How long it waits at most, counted from the first run that gets here. Then the child is cancelled, unless another task has added it or waits for it. In seconds. Default: no limit.
             type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
@@ -5656,6 +5888,8 @@ class Job(Held[V]):
                     any_worker,
                     headers,
                     keep_result,
+                    retry_after_max,
+                    detached,
                     timeout,
                 ],
             )
@@ -5691,10 +5925,12 @@ class Job(Held[V]):
         any_worker: bool = False,
         headers: Headers | None = None,
         keep_result: bool | None = None,
+        retry_after_max: float | timedelta | None = None,
+        detached: bool = False,
     ) -> str:
         """Adds a child task, once for all runs, and returns its id. It has the tenant, the priority and the headers of
         this task, unless the options name them. A child that no other task waits for is cancelled when this task is
-        done or cancelled.
+        done or cancelled, unless it is `detached`.
 
         Args:
             task_id: Its id. If its tenant adds it again with the same id, it is the same task. Default, also for an empty one: a random id.
@@ -5708,7 +5944,7 @@ class Job(Held[V]):
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
-            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to 5 minutes, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
+            retry_after: The pause after the first failure, and the shortest one. It doubles with each failure, up to `retry_after_max`, and a random part of up to a half is taken off. In seconds. Default: as its kind says, or 1 s.
             unique: A unique name: until this task has ended, another task of its tenant with the same name is refused. Default: none.
             unique_until_start: Its `unique` name is free again as soon as it starts. Default: when it has ended.
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
@@ -5721,6 +5957,8 @@ class Job(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
+            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 
         Errors: those of the pool's `enqueue`, where each run gets a `ConflictError` again; `InvalidError` for a child
         with the key of this task.
@@ -5757,6 +5995,8 @@ class Job(Held[V]):
                 any_worker,
                 headers,
                 keep_result,
+                retry_after_max,
+                detached,
             ],
         )
 
@@ -5815,6 +6055,43 @@ class Job(Held[V]):
         id, its key, its options, and the signals that it has not taken.
         """
         self._ask("job.again", self._encode(payload))
+
+    def next_message(self, name: str, *, timeout: float | timedelta | None = None) -> V | None:
+        """Waits for the next message in the mailbox of this name, and returns it; nothing if the `timeout` is over
+        first. Meanwhile the task is suspended, as in `sleep`.
+
+        Args:
+            timeout: How long it waits at most, counted from the first run that gets here. In seconds. Default: no limit.
+
+        Errors: as `sleep`.
+        Consistency: all runs get the same messages and time-outs.
+        Cost: a checkpoint, and another for a `timeout`.
+        """
+        with ThreadWait(self, name):
+            found = do(self._ask, "job.next_message", name, [timeout])
+        return None if found is None else self._codec.decode_result(found.encoded())
+
+    def dead_letter(self) -> TaskInfo:
+        """Returns the dead letter for which `on_dead` has added this task, as it was at its death.
+
+        Errors: `InvalidError` for any other task; `FencedError` if this run is over.
+        Cost: two round trips.
+        """
+        return TaskInfo(*do(self._ask, "job.dead_letter"))
+
+    def answer_to(self, name: str, answer: V) -> None:
+        """Answers the last message of this mailbox, if its sender has asked. Otherwise it does nothing.
+
+        Errors: `InvalidError` above `max_value`, and before the first message of that mailbox.
+        """
+        self._ask("job.answer_to", name, self._encode(answer))
+
+    @property
+    def cancel_cause(self) -> str:
+        """Why a task that `compensates` ends, once a call has failed for that reason: "cancelled" or "expired".
+        Otherwise it is empty.
+        """
+        return self._ask("job.cancel_cause")
 
     def __iter__(self) -> Iterator[V]:
         """Yields the messages of a resident, until it ends: see `receive`."""

@@ -9,6 +9,7 @@
 //! Times are milliseconds by the engine's clock. Only leases are measured by each worker's own monotonic clock.
 
 pub mod activity;
+pub mod archive;
 pub mod assign;
 pub mod attempts;
 pub mod checkpoint;
@@ -25,9 +26,12 @@ pub mod limit;
 pub mod load;
 pub mod log;
 pub mod machine;
+pub mod mailbox;
 pub mod oldest;
+pub mod origin;
 mod pack;
 pub mod records;
+pub mod repair;
 pub mod replay;
 pub mod retention;
 pub mod retry;

@@ -209,8 +209,39 @@ function plan()
 end
 --@pool/modules.lua:13
   else
---@pool/fast/sync.lua:3
-local function plan_ends(command, at, count, worker)
+--@pool/fast/sync.lua:4
+local function plan_archive(archive, records, count)
+  local limit, bytes, workflow_bytes = read('>I8I8I8', archive)
+  local shelf_limit = floor(limit / 2)
+  if max(bytes, workflow_bytes) > shelf_limit then return end
+  local oldest
+  local dropped = 0
+  for index = 1, count do
+    local body = records[count + index] or ''
+    local size = 200 + #body
+    local ended = header.stamp - count + index
+    if size <= shelf_limit then
+      set(pack('>c1I8', 'J', ended), pack('>BI8I4c0', 0, size, #body, body))
+      insert(pack('>c1BI8I8', 'J', 0, ended, size))
+      bytes = bytes + size
+    end
+    for _ = 1, 24 do
+      if bytes <= shelf_limit then break end
+      oldest = oldest or stored_range('J\000', count + 8)
+      dropped = dropped + 1
+      if not oldest[dropped] then return end
+      local _, _, old_stamp, old_size = read('>c1BI8I8', oldest[dropped])
+      removes[#removes + 1] = oldest[dropped]
+      deletes[#deletes + 1] = pack('>c1I8', 'J', old_stamp)
+      bytes = max(0, bytes - old_size)
+    end
+    if bytes > shelf_limit then return end
+  end
+  set('I', pack('>I8I8I8', limit, bytes, workflow_bytes))
+  return true
+end
+
+local function plan_ends(command, at, count, worker, archive)
   local ids, keys, starts = {}, {}, {}
   for index = 1, count do
     local id, _, ending, _, _, lingers, size, behind = read('>I2c0I8BI8I4BI4', command, at)
@@ -218,6 +249,8 @@ local function plan_ends(command, at, count, worker)
     if ending < 2 or ending > 3 or lingers == 1 or byte(id) == 126 then return end
     ids[index], keys[index], starts[index], at = id, 'j' .. id, at + 2 + #id, behind + size
   end
+  local has_archive = archive and read('>I8I8I8', archive) > 0
+  for index = 1, has_archive and count or 0 do keys[count + index] = 'b' .. ids[index] end
   local heads, prefix = call('HMGET', RECORDS, unpack(keys)), 'u' .. worker
   for index = 1, count do
     local id, head = ids[index], heads[index]
@@ -245,7 +278,7 @@ local function plan_ends(command, at, count, worker)
     shape.ended = shape.ended + 1
   end
   header.done = header.done + count
-  return true
+  return not has_archive or plan_archive(archive, heads, count)
 end
 
 
@@ -363,12 +396,13 @@ function plan()
   local worker, serial, confirmed, _, _, recovers, free, suspects, _, running, weight, _, ends, at =
     read('>c8I8I8I8I8BI4BBI4I4I8I4', command, 2)
   local stored = not ARGV[4] and recovers == 0
-    and call('HMGET', RECORDS, 'H', 'X', '#', '=', 'w' .. worker)
+    and call('HMGET', RECORDS, 'H', 'X', '#', '=', 'w' .. worker,
+      'I')
   if not stored or not load_header(unpack(stored)) or header.due <= now then return end
   local last, draining, last_suspects, group, idle = read('>I8BBI2c0I4c0', stored[5])
   if last < confirmed or serial <= last or draining == 1 or stored_range('s' .. worker, '1')[1] then return end
   local queues = served_queues(worker, group)
-  if not queues or (ends > 0 and not plan_ends(command, at, ends, worker)) then return end
+  if not queues or (ends > 0 and not plan_ends(command, at, ends, worker, stored[6])) then return end
   local ids, fences, more = choose_tasks(queues, free)
   local out = plan_starts(ids, fences, worker)
   if not out then return end
@@ -485,7 +519,7 @@ end
 --@pool/modules.lua:17
 end
 
-local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 4=\2 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_tasks=\1 after_unqueueing=\7 announce=\11 append_log=\10 before_queueing=\7 begin_again=\11 cancel=\2 cancel_orphan=\12 cast_shadow=\2 checkpoint=\11 claim=\6 count=\3 crash=\2 each_kind=\5 end_run=\2 flush_counts=\3 follow=\14 forget=\11 forget_covers=\7 front=\4 has_stopped=\17 idle_workers=\5 insert_front=\7 is_outdated=\13 is_superseded=\13 leave_seat=\8 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 next_task=\7 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 run_timers=\9 seat=\7 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
+local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_news=\11 add_tasks=\1 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 crash=\2 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_run=\2 enter_with_all_retries=\2 flush_counts=\3 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_stopped=\17 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
 
 
 local touched, freed, routes = {}, {}, {}
@@ -993,6 +1027,7 @@ local function set_state(task, state, at, worker)
     header.dead = max(0, header.dead - 1)
   elseif ENDED[before] then
     header.done = max(0, header.done - 1)
+    machine.unarchive(task)
   end
   machine.count(task, before, state)
   task.state, task.at, task.worker = state, at, worker or '\000\000\000\000\000\000\000\000'
@@ -1105,16 +1140,21 @@ local function collect(prefix)
   if #parts == 24 then set_timer(now, 'G' .. prefix) end
 end
 
-local function finish(task, state, cause)
+local function finish(task, state, cause, body)
   if task.deadline > 0 then remove('z' .. number(task.deadline) .. 'E' .. task.id, 'z') end
   task.cause = cause
   set_state(task, state, stamp(), state == 111 and task.worker)
   if state == 111 and task.holds_key == 1 and task.has_followers == 1 then machine.settle(task, false) end
   release_key(task)
   if task.spec.routing == 3 then delete_listed(resident_of(task.spec)) end
+  if task.has_parts == 1 then machine.clear_step_failure(task) end
   if state == 120 then
     report(synced.given_up, name(task.id))
-  elseif task.has_parts == 1 then
+    machine.note_death()
+  else
+    machine.archive(task, body or '')
+  end
+  if state ~= 120 and task.has_parts == 1 then
     local _, _, _, keeps = record('>I4I8I8B', get(parts_of(task) .. 'tq'))
     collect(parts_of(task) .. (keeps == 1 and 'tp' or 't'))
   end
@@ -1125,7 +1165,7 @@ end
 local function activate(task, due, waiting)
   local is_new = waiting == 100 and task.starts == 0
   if task.deadline > 0 and task.deadline <= (is_new and now or max(due, now)) then
-    finish(task, 120, 2)
+    if machine.ask_to_compensate(task, 'expired') then enter(task) else finish(task, 120, 2) end
   elseif due <= now then
     enter(task)
   else
@@ -1347,8 +1387,9 @@ end,
 function() local get = exports[3] local put = exports[4] local insert = exports[9] local range = exports[11] local ENDED = exports[18] local number = exports[19] local name = exports[20] local include = exports[25] local task_by = exports[38] local save = exports[39] local parts_of = exports[46] local put_part = exports[48] local put_body = exports[49] local exists = exports[50] local watch_deadline = exports[51] local is_shadow = exports[52] local is_between_runs = exports[54] local notices = exports[57] local changes = exports[58] local report = exports[60] local claimed = exports[62] local repeated = exports[63] local note = exports[65] local set_state = exports[71] local take_key = exports[74] local release_key = exports[75] local enter = exports[76] local finish = exports[79] local activate = exports[80] local give_up = exports[81] local read = exports[88] local min = exports[94] local max = exports[95] local now = exports[103] local stamp = exports[104] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
 --@pool/ends.lua:3
 function machine.succeed(task, result)
+  local body = machine.body_for_archive(task)
   put('b' .. task.id, #result > 0 and (task.discards == 0 or task.has_followers == 1) and result)
-  finish(task, 111, 0)
+  finish(task, 111, 0, body)
 end
 
 function machine.requeue(task, due, waiting)
@@ -1400,7 +1441,9 @@ function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
   end
   local has_failed = #value > 0 and ending ~= 6 and ending ~= 7
   if has_failed then machine.record_failure(task, value) end
-  if ending == 6 and task.cancelled == 0 then
+  if ending == 8 then
+    machine.end_compensated(task)
+  elseif ending == 6 and task.cancelled == 0 then
     machine.suspend_run(task, at, value)
   elseif ending == 7 and task.cancelled == 0 then
     machine.begin_again(task, value)
@@ -1431,6 +1474,7 @@ function machine.cancel(id)
     put('b' .. id, false)
     return is_there and '\000' or '\007'
   end
+  if machine.interrupt(task, 'cancelled') then return '\000' end
   if task.state == 117 and not get('w' .. task.worker) then
     task.cancelled = 1
     machine.crash(task)
@@ -1455,22 +1499,35 @@ commands[6] = function(command)
   local id, fence, part, value = read('>I2c0I8I4c0I4c0', command, 2)
   local task = claimed(id, fence, 117)
   if not task then return '\005' end
+  if part == 'tc' and task.cancelled == 1 then return '\006' end
+  if part == 'te' then
+    insert('E' .. id)
+    machine.tally(task.spec.kind, 12, 1)
+  end
   put_part(task, part, part == 'l' and machine.append_log(get(parts_of(task) .. 'l'), value) or value)
   save(task)
   if part == 'g' then report(changes, '\005' .. name(id)) end
   return '\000'
 end
 
-local function can_begin_anew(task)
-  local has_followed = task.pending > 0 or task.cause == 3
-  return not range(parts_of(task) .. 't', 1)[1] and not has_followed and task.spec.routing ~= 3
+function machine.enter_with_all_retries(task)
+  task.failures, task.crashes, task.cause = 0, 0, 0
+  enter(task)
 end
 
-commands[8] = function(command)
-  local token, id, body, names, at = read('>I4c0I2c0I4c0I4', command, 2)
+local function can_undo_cancel(task, is_repair)
+  local has_followed = task.pending > 0 or task.cause == 3
+  if has_followed or task.spec.routing == 3 then return false end
+  if is_repair then return machine.summary(task).keeps == 1 end
+  return not range(parts_of(task) .. 't', 1)[1]
+end
+
+local function resume(command, from, fence)
+  local token, id, body, names, at = read('>I4c0I2c0I4c0I4', command, from)
   local reply, task = repeated(token), task_by(id)
   if reply or not task then return reply or '\007' end
-  if task.state == 99 and not can_begin_anew(task) then return '\006' end
+  if fence and fence ~= task.fence then return '\006' end
+  if task.state == 99 and not can_undo_cancel(task, fence) then return '\006' end
   if task.state == 120 or task.state == 99 then
     local holder = machine.name_holder(task.spec)
     if (holder and holder ~= id) or machine.is_outdated(task) then return '\006' end
@@ -1488,10 +1545,16 @@ commands[8] = function(command)
   end
   if #body > 0 then put_body(task, body) end
   if task.deadline <= now then task.deadline = 0 end
-  task.failures, task.crashes, task.cause = 0, 0, 0
   watch_deadline(task)
-  enter(task)
+  machine.enter_with_all_retries(task)
   return reply
+end
+
+commands[8] = function(command) return resume(command, 2) end
+
+commands[36] = function(command)
+  local fence, behind = read('>I8', command, 2)
+  return resume(command, behind, fence)
 end
 --@pool/modules.lua:41
 end,
@@ -2012,7 +2075,9 @@ local function give_way(class, kind, tenant, limits)
 end
 
 local function start(task, worker)
-  if task.deadline > 0 and task.deadline <= now then return finish(task, 120, 2) end
+  if task.deadline > 0 and task.deadline <= now and not machine.ask_to_compensate(task, 'expired') then
+    return finish(task, 120, 2)
+  end
   if header.passes > 0 and route(task) ~= task.worker then return make_ready(task, task.at) end
   local time = task.for_key > 0 and blocked(account(key_limit_of(task)))
   if time then
@@ -2325,7 +2390,7 @@ function machine.merged_classes(worker, group, given_profile)
 end
 --@pool/modules.lua:47
 end,
-function() local get = exports[3] local put = exports[4] local remove = exports[10] local range = exports[11] local first = exports[12] local WAITS = exports[15] local ENDED = exports[18] local name = exports[20] local record = exports[23] local set_timer = exports[24] local include = exports[25] local parse_class = exports[32] local task_by = exports[38] local report = exports[60] local listed_task = exports[61] local set_state = exports[71] local route = exports[72] local make_ready = exports[73] local enter = exports[76] local collect = exports[78] local finish = exports[79] local read = exports[88] local sub = exports[89] local byte = exports[90] local min = exports[94] local now = exports[103] local machine = exports[106] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local remove = exports[10] local range = exports[11] local first = exports[12] local RUNS = exports[17] local ENDED = exports[18] local name = exports[20] local record = exports[23] local set_timer = exports[24] local include = exports[25] local parse_class = exports[32] local task_by = exports[38] local report = exports[60] local listed_task = exports[61] local set_state = exports[71] local route = exports[72] local make_ready = exports[73] local enter = exports[76] local collect = exports[78] local finish = exports[79] local read = exports[88] local sub = exports[89] local byte = exports[90] local min = exports[94] local now = exports[103] local machine = exports[106] -- luacheck: ignore 211
 --@pool/timers.lua:3
 function machine.reroute()
   if header.passes == 0 then return end
@@ -2340,13 +2405,22 @@ function machine.reroute()
   if header.passes > 0 then set_timer(now, 'R') end
 end
 
+local function expire(id)
+  local task = task_by(id)
+  if not task or task.deadline == 0 or task.deadline > now then return end
+  if task.state == 112 or ENDED[task.state] or machine.interrupt(task, 'expired') then return end
+  if not RUNS[task.state] then finish(task, 120, 2) end
+end
+
 local function fire(timer, subject)
   if timer == 'E' then
-    local task = task_by(subject)
-    local waits = task and (WAITS[task.state] or task.state == 119) and task.state ~= 112
-    if waits and task.deadline > 0 and task.deadline <= now then
-      finish(task, 120, 2)
-    end
+    expire(subject)
+  elseif timer == 'I' then
+    machine.trim_archive()
+    return 24
+  elseif timer == 'D' then
+    machine.follow_dead_letters()
+    return 24
   elseif timer == 'F' then
     local task = task_by(subject)
     if task and ENDED[task.state] and not machine.settle(task, false) then return set_timer(now, timer .. subject) or 24 end
@@ -2434,7 +2508,7 @@ function machine.append_log(stored, text)
 end
 --@pool/modules.lua:49
 end,
-function() local get = exports[3] local prefetch = exports[5] local ENDED = exports[18] local number = exports[19] local blob = exports[21] local record = exports[23] local upgrade = exports[29] local task_by = exports[38] local save = exports[39] local parts_of = exports[46] local put_part = exports[48] local put_body = exports[49] local claimed = exports[62] local repeated = exports[63] local note = exports[65] local set_state = exports[71] local release_key = exports[75] local enter = exports[76] local delete_part = exports[77] local collect = exports[78] local pack = exports[87] local read = exports[88] local unpack = exports[91] local min = exports[94] local max = exports[95] local now = exports[103] local stamp = exports[104] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local prefetch = exports[5] local remove = exports[10] local delete_listed = exports[14] local ENDED = exports[18] local number = exports[19] local blob = exports[21] local record = exports[23] local upgrade = exports[29] local task_by = exports[38] local save = exports[39] local parts_of = exports[46] local put_part = exports[48] local put_body = exports[49] local claimed = exports[62] local repeated = exports[63] local note = exports[65] local set_state = exports[71] local release_key = exports[75] local enter = exports[76] local delete_part = exports[77] local collect = exports[78] local pack = exports[87] local read = exports[88] local unpack = exports[91] local min = exports[94] local max = exports[95] local now = exports[103] local stamp = exports[104] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
 --@pool/checkpoints.lua:3
 local function new_checkpoint(kind, state, order, began, ended, due, failures, cause, child, error, among, value)
   return kind and {
@@ -2443,21 +2517,22 @@ local function new_checkpoint(kind, state, order, began, ended, due, failures, c
   }
 end
 
-local function new_signal(due, value)
+function machine.new_signal(due, value)
   return new_checkpoint(2, 1, 0, now, 0, due, 0, 0, '', '', '', value)
 end
 
-local function encode(each)
+function machine.encode_checkpoint(each)
   return pack('>BBI8I8I8I8I4BI2c0I4c0I4c0', each.kind, each.state, each.order, each.began, each.ended, each.due, each.failures, each.cause,
     #each.child, each.child, #each.error, each.error, #each.among, each.among)
 end
 
-function machine.stored_reply(each) return '\012' .. encode(each) .. blob(each.value) end
+function machine.stored_reply(each) return '\012' .. machine.encode_checkpoint(each) .. blob(each.value) end
 
 function machine.checkpoint(task, title)
   if task.has_parts == 0 then return end
   local parts = parts_of(task)
-  prefetch({ parts .. 'tr' .. title, parts .. 'ts' .. title, parts .. 'tq' })
+  prefetch({ parts .. 'tr' .. title, parts .. 'ts' .. title, parts .. 'tq',
+    parts .. 'te' })
   local found, value = new_checkpoint(record('>BBI8I8I8I8I4BI2c0I4c0I4c0', get(parts .. 'tr' .. title))),
     get(parts .. 'ts' .. title)
   found = found or value and new_checkpoint(0, 1, 0, 0, 0, 0, 0, 0, '', '', '')
@@ -2487,7 +2562,7 @@ function machine.put_checkpoint(task, title, new)
   summary.bytes = summary.bytes + #new.value
   summary.keeps = new.keeps or summary.keeps
   put_summary(task, summary)
-  put_part(task, 'tr' .. title, encode(new))
+  put_part(task, 'tr' .. title, machine.encode_checkpoint(new))
   if new.state == 1 then put_part(task, 'ts' .. title, new.value) end
 end
 
@@ -2510,22 +2585,38 @@ local function may_become(old, new)
     and (new.state ~= 0 or new.failures > old.failures)
 end
 
+function machine.clear_step_failure(task, succeeded)
+  local key = parts_of(task) .. 'te'
+  local retried_step = record('>I2c0I8I4c0', task.has_parts == 1 and get(key))
+  if retried_step and (retried_step == '' or not succeeded or succeeded == retried_step) then
+    delete_listed(key)
+    remove('E' .. task.id)
+  end
+end
+
 commands[30] = function(command)
   local task, title, new = machine.read_record(command)
   if not task then return '\005' end
   local old = machine.checkpoint(task, title)
   if old and not (may_become(old, new) or (new.replaces == 1 and old.kind == new.kind)) then return machine.stored_reply(old) end
   if new.state == 0 and not upgrade(60000) then return '\013' end
+  if new.kind == 0 and new.state == 1 and new.replaces == 0 then
+    machine.clear_step_failure(task, title)
+  end
   machine.put_recorded(task, title, new)
   return '\000'
 end
 
-function machine.announce(task, title)
+function machine.add_news(task, title)
   local summary = machine.summary(task)
   summary.news = summary.news + 1
   put_part(task, 'tn' .. number(summary.news), title)
   put_summary(task, summary)
   save(task)
+end
+
+function machine.announce(task, title)
+  machine.add_news(task, title)
   if task.state == 119 then
     enter(task)
   elseif task.state == 117 then
@@ -2533,13 +2624,12 @@ function machine.announce(task, title)
   end
 end
 
-commands[31] = function(command)
-  local token, id, title, value = read('>I4c0I2c0I2c0I4c0', command, 2)
+function machine.send_signal(token, id, title, value)
   local reply, task = repeated(token), task_by(id)
   if reply or not task then return reply or '\007' end
   if ENDED[task.state] or task.spec.routing == 3 then return '\006' end
   local old, summary = machine.checkpoint(task, title), machine.summary(task)
-  local new = new_signal(old and old.due or 0, value)
+  local new = machine.new_signal(old and old.due or 0, value)
   if old and (not may_become(old, new) or old.due <= now) then return machine.stored_reply(old) end
   if summary.count + (old and 0 or 1) > 10000 or summary.bytes + #value > 16777216 then
     return '\008' .. blob('')
@@ -2550,6 +2640,8 @@ commands[31] = function(command)
   machine.announce(task, title)
   return reply
 end
+
+commands[31] = function(command) return machine.send_signal(read('>I4c0I2c0I2c0I4c0', command, 2)) end
 
 function machine.suspend_run(task, at, seen)
   local summary, count, news = machine.summary(task), record('>I4I8', seen)
@@ -2564,12 +2656,16 @@ end
 function machine.begin_again(task, restart)
   local news, body, signals, at = record('>I8I4c0I4', restart)
   if news ~= machine.summary(task).news then return machine.requeue(task, 0) end
+  machine.clear_step_failure(task)
+  local lasting = {}
+  for _, part in ipairs({ 'tc', 'o' }) do lasting[part] = get(parts_of(task) .. part) or nil end
   collect(parts_of(task))
   task.order, task.has_parts, task.crashes = stamp(), 0, 0
   put_body(task, body)
+  for part, value in pairs(lasting) do put_part(task, part, value) end
   for _ = 1, signals do
     local title, value, behind = read('>I2c0I4c0', restart, at)
-    machine.put_checkpoint(task, title, new_signal(0, value))
+    machine.put_checkpoint(task, title, machine.new_signal(0, value))
     at = behind
   end
   machine.requeue(task, 0)
@@ -2598,7 +2694,16 @@ local function take_outcome(checkpoint, child)
   end
 end
 
-commands[32] = function(command)
+local function attach(parent, title, child, checkpoint, is_own)
+  checkpoint.value = ''
+  if ENDED[child.state] then return take_outcome(checkpoint, child) end
+  insert('f' .. name(child.id) .. pack('>BI8I8', 0, 2251799813685248, parent.order) .. name(parent.id) .. title)
+  child.has_followers = 1
+  save(child)
+  if is_own then put_part(parent, 'tp' .. title, number(child.order) .. child.id) end
+end
+
+local function call_child(command, is_detached)
   local parent, title, new, at = machine.read_record(command)
   if not parent then return '\005' end
   local old = machine.checkpoint(parent, title)
@@ -2610,23 +2715,40 @@ commands[32] = function(command)
   if new.child == parent.id then return '\006' end
   local child = task_by(new.child)
   if not child then return '\007' end
-  new.value = ''
-  if ENDED[child.state] then
-    take_outcome(new, child)
-  else
-    insert('f' .. name(child.id) .. pack('>BI8I8', 0, 2251799813685248, parent.order) .. name(parent.id) .. title)
-    child.has_followers = 1
-    save(child)
-    if reply == '\000' then put_part(parent, 'tp' .. title, number(child.order) .. child.id) end
-  end
+  attach(parent, title, child, new, reply == '\000' and not is_detached)
   machine.put_recorded(parent, title, new)
   return machine.stored_reply(machine.checkpoint(parent, title))
+end
+
+commands[32] = function(command) return call_child(command, false) end
+commands[34] = function(command) return call_child(command, true) end
+
+local function is_finished(parent) return parent.state == 111 or parent.state == 99 end
+local function has_checkpoints(task) return not is_finished(task) or machine.summary(task).keeps == 1 end
+
+commands[35] = function(command)
+  local id, fence, title, is_own = read('>I2c0I8I2c0B', command, 2)
+  local parent = task_by(id)
+  if not parent then return '\007' end
+  if parent.fence ~= fence or parent.state == 117 or not has_checkpoints(parent) then return '\006' end
+  local checkpoint = machine.checkpoint(parent, title)
+  local child = checkpoint and task_by(checkpoint.child)
+  if not child then return '\007' end
+  if checkpoint.state == 1 then return '\000' end
+  if checkpoint.state ~= 0 then checkpoint.began = checkpoint.began + 1 end
+  checkpoint.state, checkpoint.failures, checkpoint.cause = 0, 0, 0
+  checkpoint.error, checkpoint.among = '', ''
+  put_part(parent, 'tr' .. title, machine.encode_checkpoint(checkpoint))
+  attach(parent, title, child, checkpoint, is_own == 1)
+  machine.put_checkpoint(parent, title, checkpoint)
+  if checkpoint.state == 0 then machine.add_news(parent, title) else machine.announce(parent, title) end
+  return '\000'
 end
 
 local function waiting_parent(child, order, link)
   local id, at = read('>I2c0', link)
   local parent, title = task_by(id), sub(link, at)
-  if not parent or parent.order ~= order or parent.state == 111 or parent.state == 99 then return end
+  if not parent or parent.order ~= order or not has_checkpoints(parent) then return end
   local checkpoint = machine.checkpoint(parent, title)
   if not checkpoint or checkpoint.state ~= 0 or checkpoint.child ~= child.id then return end
   return parent, title, checkpoint
@@ -2637,6 +2759,7 @@ function machine.tell_parent(child, order, link)
   if not parent then return end
   delete_listed(parts_of(parent) .. 'tp' .. title)
   take_outcome(checkpoint, child)
+  if parent.state == 111 then checkpoint.value = '' end
   machine.put_checkpoint(parent, title, checkpoint)
   machine.announce(parent, title)
 end
@@ -2651,8 +2774,8 @@ function machine.cancel_orphan(subject)
   for _, entry in ipairs(links) do
     local order, behind = read('>I8', entry, #prefix + 1)
     local parent, title = waiting_parent(child, order, sub(entry, behind))
-    if parent then return put_part(parent, 'tp' .. title, subject) end
-    remove(entry)
+    if parent and not is_finished(parent) then return put_part(parent, 'tp' .. title, subject) end
+    if not parent or #links == 24 then remove(entry) end
   end
   if #links == 24 then set_timer(now, 'O' .. subject) else machine.cancel(child.id) end
 end
@@ -3043,6 +3166,7 @@ commands[26] = function(command)
 end
 
 commands[27] = function(command)
+  if not machine.follow_dead_letters() then return '\011' .. pack('>I8I4', 0, 0) end
   local own, dead = decode_retention(sub(command, 2)), header.dead
   local is_counted = sweep_by_count(own)
   local expiry = sweep_by_age(own)
@@ -3289,8 +3413,10 @@ commands[25] = function(command)
   local id, state = read('>I2c0B', command, 2)
   local task = task_by(id)
   if not task then return '\007' end
-  if task.state ~= state or (state == 117 and task.cancelled == 0) or is_shadow(task) then return '\006' end
+  local is_uncancelled_run = state == 117 and task.cancelled == 0
+  if task.state ~= state or (is_uncancelled_run and not machine.cancel_signal(task)) or is_shadow(task) then return '\006' end
   if state == 117 then machine.cast_shadow(task) end
+  if is_uncancelled_run then machine.signal(task) end
   if not ENDED[state] then finish(task, 99, 0) end
   return machine.remove_task(task) and '\000' or '\001' .. name(id)
 end
@@ -3343,6 +3469,208 @@ commands[21] = function(command)
 end
 --@pool/modules.lua:59
 end,
+function() local get = exports[3] local put = exports[4] local insert = exports[9] local remove = exports[10] local first = exports[12] local ENDED = exports[18] local number = exports[19] local record = exports[23] local set_timer = exports[24] local task_by = exports[38] local parts_of = exports[46] local collect = exports[78] local pack = exports[87] local read = exports[88] local sub = exports[89] local max = exports[95] local floor = exports[96] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+--@pool/archive.lua:3
+local SHELF_PREFIXES = { [0] = 'J\000', [1] = 'J\001' }
+
+local archive = {}
+archive.limit, archive[0], archive[1] = record('>I8I8I8', get('I'))
+if not archive.limit then archive = { limit = 0, [0] = 0, [1] = 0 } end
+
+local function save_archive() put('I', pack('>I8I8I8', archive.limit, archive[0], archive[1])) end
+
+local function archive_entry(task, shelf, size)
+  return SHELF_PREFIXES[shelf] .. number(task.at) .. number(size) .. (shelf == 1 and task.id or '')
+end
+
+local function set_keeps(task, keeps)
+  local summary = machine.summary(task)
+  put(parts_of(task) .. 'tq', pack('>I4I8I8B', summary.count, summary.bytes, summary.news, keeps))
+end
+
+local function drop_archived(shelf, entry)
+  local _, _, ended, size, behind = read('>c1BI8I8', entry)
+  remove(entry, SHELF_PREFIXES[shelf])
+  put('J' .. number(ended), false)
+  archive[shelf] = max(0, archive[shelf] - size)
+  local workflow = shelf == 1 and task_by(sub(entry, behind))
+  if not workflow or not ENDED[workflow.state] or workflow.at ~= ended then return end
+  set_keeps(workflow, 0)
+  return workflow
+end
+
+function machine.trim_archive()
+  local limit = floor(archive.limit / 2)
+  for shelf = 0, 1 do
+    local deletions = shelf == 0 and 24 or 1
+    while deletions > 0 and archive[shelf] > limit do
+      deletions = deletions - 1
+      local _, _, oldest = first(SHELF_PREFIXES[shelf])
+      if not oldest then archive[shelf] = 0 end
+      local workflow = oldest and drop_archived(shelf, oldest)
+      if workflow then collect(parts_of(workflow) .. 't') end
+    end
+  end
+  if max(archive[0], archive[1]) > limit then set_timer(now, 'I') end
+  save_archive()
+end
+
+function machine.limit_archive(limit)
+  archive.limit = limit
+  machine.trim_archive()
+  return '\000'
+end
+
+function machine.body_for_archive(task) return archive.limit > 0 and get('b' .. task.id) or '' end
+
+function machine.archive(task, body)
+  local summary = task.has_parts == 1 and machine.summary(task)
+  local is_workflow = summary and summary.count > 0 and summary.keeps == 0 and task.spec.routing ~= 3
+  local size = 200 + #body
+  if is_workflow then size = size + summary.bytes + 700 * summary.count end
+  if size > floor(archive.limit / 2) or not (is_workflow or task.state == 111) then return end
+  if is_workflow then
+    set_keeps(task, 1)
+    collect(parts_of(task) .. 'ti')
+    collect(parts_of(task) .. 'tj')
+  end
+  local shelf = is_workflow and 1 or 0
+  put('J' .. number(task.at), pack('>BI8I4c0', shelf, size, #body, body))
+  insert(archive_entry(task, shelf, size), SHELF_PREFIXES[shelf])
+  archive[shelf] = archive[shelf] + size
+  machine.trim_archive()
+end
+
+function machine.unarchive(task)
+  if archive[0] + archive[1] == 0 then return end
+  local shelf, size = record('>BI8I4c0', get('J' .. number(task.at)))
+  if not SHELF_PREFIXES[shelf] then return end
+  drop_archived(shelf, archive_entry(task, shelf, size))
+  save_archive()
+end
+
+commands[38] = function(command)
+  return machine.limit_archive((read('>I8', command, 2)))
+end
+--@pool/modules.lua:60
+end,
+function() local get = exports[3] local remove = exports[10] local TIMED = exports[16] local ENDED = exports[18] local number = exports[19] local parts_of = exports[46] local finish = exports[79] local machine = exports[106] -- luacheck: ignore 211
+--@pool/compensation.lua:3
+function machine.cancel_signal(task) return machine.checkpoint(task, '(cancel)') end
+
+local function compensates(task) return task.has_parts == 1 and get(parts_of(task) .. 'tc') end
+
+function machine.ask_to_compensate(task, cause)
+  if not compensates(task) then return false end
+  remove('z' .. number(task.deadline) .. 'E' .. task.id, 'z')
+  task.deadline = 0
+  machine.put_checkpoint(task, '(cancel)', machine.new_signal(0, cause))
+  machine.add_news(task, '(cancel)')
+  return true
+end
+
+function machine.interrupt(task, cause)
+  local state = task.state
+  if ENDED[state] or not compensates(task) then return false end
+  if machine.cancel_signal(task) then return state ~= 112 end
+  machine.ask_to_compensate(task, cause)
+  if state == 117 then
+    machine.signal(task, '+')
+  elseif TIMED[state] or state == 112 or state == 97 then
+    machine.enter_with_all_retries(task)
+  end
+  return true
+end
+
+function machine.end_compensated(task)
+  local signal = machine.cancel_signal(task)
+  if signal and signal.value == 'expired' then
+    finish(task, 120, 2)
+  else
+    finish(task, 99, 0)
+  end
+end
+--@pool/modules.lua:61
+end,
+function() local get = exports[3] local put = exports[4] local range = exports[11] local number = exports[19] local record = exports[23] local set_timer = exports[24] local task_by = exports[38] local save = exports[39] local encode_task = exports[40] local parts_of = exports[46] local put_part = exports[48] local pack = exports[87] local read = exports[88] local sub = exports[89] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+--@pool/dead_letters.lua:3
+commands[39] = function(command)
+  local dead_kind, follower = read('>I2c0I2c0', command, 2)
+  local key = 'U' .. dead_kind
+  if follower == '' then
+    put(key, false)
+    return '\000'
+  end
+  local since = record('>I8I2c0', get(key)) or header.stamp
+  put(key, pack('>I8I2c0', since, #follower, follower))
+  if not get('V') then put('V', number(since)) end
+  return '\000'
+end
+
+function machine.note_death()
+  if get('V') then set_timer(now, 'D') end
+end
+
+local function follow_dead_letter(dead)
+  local since, follower = record('>I8I2c0', get('U' .. dead.spec.kind))
+  if not since or dead.at <= since or get(parts_of(dead) .. 'o') then return end
+  local tenant = dead.spec.tenant
+  local spec = pack('>I2c0I4I2c0BI4BBBI2c0I4I4BI2c0I2c0', #follower, follower, dead.spec.version, #tenant, tenant, dead.spec.priority, 5, 0,
+    0, 0, 0, '', 0, 1, 0, 0, '', 0, '')
+  local origin = pack('>BI2c0', 2, #dead.id, dead.id)
+  local id = dead.id .. string.format('@dead-%.0f', dead.at)
+  machine.add_tasks({
+    parent = '', spec = spec .. origin, due = 0, deadline = 0, on_taken = 0, after = {}, ids = { id },
+    bodies = { get('b' .. dead.id) or '' }, last = '', last_spec = '',
+  }, false)
+  local task = task_by(id)
+  if not task then return end
+  local head = encode_task(dead)
+  local last_error = get(parts_of(dead) .. 'e') or ''
+  put_part(task, 'o', pack('>I4c0I4c0', #head, head, #last_error, last_error))
+  save(task)
+end
+
+function machine.follow_dead_letters()
+  local cursor = record('>I8', get('V'))
+  if not cursor then return true end
+  local entries = range('x', 24, 'x' .. number(cursor + 1))
+  for _, entry in ipairs(entries) do
+    put('V', sub(entry, 2, 9))
+    local dead = task_by(sub(entry, 10))
+    if dead then follow_dead_letter(dead) end
+  end
+  if #entries == 24 then machine.note_death() end
+  return #entries < 24
+end
+--@pool/modules.lua:62
+end,
+function() local get = exports[3] local put_listed = exports[13] local number = exports[19] local record = exports[23] local upgrade = exports[29] local task_by = exports[38] local parts_of = exports[46] local repeated = exports[63] local read = exports[88] local byte = exports[90] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+--@pool/mailbox.lua:3
+commands[37] = function(command)
+  local token, id, mailbox, value, starts, at = read('>I4c0I2c0I2c0I4c0I4', command, 2)
+  local reply = repeated(token)
+  if reply then return reply end
+  if starts > 0 then
+    if not upgrade(60000) then return '\013' end
+    reply = machine.add_tasks(machine.read_add(command, at), true)
+    if byte(reply) > 1 then return reply end
+  end
+  local task = task_by(id)
+  if not task then return '\007' end
+  local closed_by = record('>I8', get(parts_of(task) .. 'tf'))
+  if task.state == 117 and closed_by == task.fence then return '\006' end
+  local counter = parts_of(task) .. 'tb' .. mailbox
+  local count = record('>I8', get(counter)) or 0
+  repeat
+    count = count + 1
+    reply = machine.send_signal(token, id, mailbox .. string.format('\032(message\032%d)', count), value)
+  until byte(reply) ~= 12
+  if byte(reply) == 1 then put_listed(counter, number(count)) end
+  return reply
+end
+--@pool/modules.lua:63
+end,
 }
 
 
@@ -3381,6 +3709,7 @@ commands[1] = function(command)
     local migrating = byte(command, 2)
     load_header(pack('>BBBI8I8I8I8I8I8I8c8BI4c0', 3, migrating, migrating, 0, 2251799813685248, 0, 0, 0, 0, 0, '\000\000\000\000\000\000\000\000', 0, 0, ''))
     put('C', sub(command, 3))
+    if migrating == 0 then machine.limit_archive(67108864) end
   end
   local slots, lease, codec = record('>I4I8I2c0', get('C'))
   return slots and '\002' .. pack('>BI4I8I2c0', header.migrating, slots, lease, #codec, codec) or '\010\000'
@@ -3415,7 +3744,7 @@ end
 
 local function is_readable() return header.format == 3 or header.format == 4 end
 
-prefetch({ 'H', 'X', '#', '=' })
+prefetch({ 'H', 'X', 'I', 'V', '#', '=' })
 local stored, replies = get('H'), {}
 load_header(stored)
 do
@@ -3456,5 +3785,5 @@ end
 flush()
 publish()
 return replies
---@pool/modules.lua:74
+--@pool/modules.lua:78
 end

@@ -5,12 +5,14 @@ use std::time::Duration;
 use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
-use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, MAX_CHECKPOINTS};
+use ponos_pool_model::pool::NEVER;
+use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind};
 use ponos_pool_model::pool::command::{Call, Command};
 use ponos_pool_model::pool::journal::Wait;
 use ponos_pool_model::pool::keys::{self, Fields, Key, part};
+use ponos_pool_model::pool::origin::{Origin, Relation};
 use ponos_pool_model::pool::replay::events::Enqueued;
-use ponos_pool_model::pool::{NEVER, TaskId};
+use ponos_pool_model::pool::wire::Wire;
 
 use super::job::Job;
 use crate::pool::enqueue::explain_refusal;
@@ -18,6 +20,11 @@ use crate::pool::patience::with_room;
 use crate::pool::{NewTasks, Task, TaskOptions};
 
 const CALL: CheckpointKind = CheckpointKind::Call;
+
+/// The start of a child is in the order of calls only if it raises a cancel. Its own name is that of its `join`.
+fn name_of_start(child: &str) -> String {
+    format!("{child} (start)")
+}
 
 impl Job {
     /// Adds a child task, once, and waits for its result: [`Job::start`], and then [`Job::join`].
@@ -51,7 +58,8 @@ impl Job {
     }
 
     /// Adds a child task, once for all runs, and does not wait for it. It has the tenant, the priority and the headers of this task, unless
-    /// `options` name them. A child that no other task waits for is cancelled when this task is done or cancelled.
+    /// `options` name them. A child that no other task waits for is cancelled when this task is done or cancelled, unless it is
+    /// [detached](TaskOptions::detached).
     ///
     /// *Errors*: those of [`Pool::enqueue_with`](crate::pool::Pool::enqueue_with), where each run gets a `Conflict` again; `Invalid`
     /// for a child with the key of this task, which could never start; as [`Job::sleep`]. *Cost*: one round trip; none if it is stored.
@@ -113,6 +121,9 @@ impl Job {
         self.note_time();
         self.run.journal.lock().replay.note_call(name);
         self.run.wakers.order.notify_one();
+        if self.was_interrupted(&name_of_start(name), None) {
+            return self.interrupt_start(name).await;
+        }
         if let Some(stored) = self.reach(name, CALL)? {
             let child = stored.checkpoint.child.clone();
             if child.is_empty() {
@@ -120,15 +131,21 @@ impl Job {
             }
             return Ok(pool.handle(child));
         }
-        let work = self.begin_step(name).await?;
+        let work = match self.begin_step(name).await {
+            Err(error) if Self::is_interruption(&error) => return self.interrupt_start(name).await,
+            work => work?,
+        };
         let added = async {
             let options = options.inheriting(self.run.task.spec.priority, self.headers());
             let new = pool.prepare(kind, vec![payload], options)?;
             self.check_child(name, &new)?;
-            let (child, add) = pool.add_of_one(&new, false);
+            let (child, mut add) = pool.add_of_one(&new, false);
+            let relation = if new.options.detached { Relation::Detached } else { Relation::Child };
+            add.append_to_specs(&Origin { relation, id: self.run.task.id.clone() }.encode());
             let record =
                 self.record_of(name, Checkpoint { child, ..self.new_checkpoint(CALL, NEVER) }, Bytes::new());
-            let call = Command::Call(Box::new(Call { record: record.clone(), add: new.marked(add) }));
+            let call = Box::new(Call { record: record.clone(), add: new.marked(add) });
+            let call = if new.options.detached { Command::CallDetached(call) } else { Command::Call(call) };
             let stored =
                 with_room(new.options.wait_for_room, || self.store(record.clone(), call.clone(), None));
             let child = stored.await.map_err(|error| explain_refusal(&new, false, error))?.checkpoint.child;
@@ -145,6 +162,13 @@ impl Job {
         }
         drop(work);
         added.and_then(|child| self.replay().map(|()| child))
+    }
+
+    async fn interrupt_start(&self, name: &str) -> Result<Task> {
+        self.run.journal.lock().free(name);
+        let name = name_of_start(name);
+        let (call, _) = self.open_call(&name).await?;
+        Err(self.raise_cancel(call, &name).await)
     }
 
     /// Refuses a child that would wait for this task.
@@ -170,10 +194,9 @@ impl Job {
         let missing = || Error::invalid(format!("no child was started as {}", quoted(name)));
         let known = || self.known(name, CALL)?.ok_or_else(missing);
         known()?;
-        if timeout.is_some() && self.first(&self.name_of_timeout(name), &[name], timeout).await?.is_none() {
-            let checkpoint = known()?.checkpoint;
-            if cancels && checkpoint.is_pending() {
-                self.cancel_own_child(name, &checkpoint.child).await?;
+        if !self.ends_within(name, timeout).await? {
+            if cancels {
+                self.cancel_own_child(name).await?;
             }
             return Err(self.lasting(
                 ErrorKind::Timeout,
@@ -188,14 +211,11 @@ impl Job {
         self.value_of(name, self.in_order(name, ended).await?)
     }
 
-    /// A handler may join one child again after a time-out, and each of those has a checkpoint.
-    fn name_of_timeout(&self, child: &str) -> String {
-        let journal = self.run.journal.lock();
-        let mut names = (1..=MAX_CHECKPOINTS).map(|count| format!("{child} (timeout {count})"));
-        names.find(|name| !journal.replay.has_begun(name)).unwrap_or_default()
-    }
-
-    async fn cancel_own_child(&self, name: &str, child: &TaskId) -> Result<()> {
+    pub(super) async fn cancel_own_child(&self, name: &str) -> Result<()> {
+        let Some(pending) = self.known(name, CALL)?.filter(|stored| stored.checkpoint.is_pending()) else {
+            return Ok(());
+        };
+        let child = &pending.checkpoint.child;
         let _work = self.work(name)?;
         let shared = &self.runner.pool.shared;
         let ownership = [keys::parts(&self.run.task).then(part::CHILD).then(name)];
@@ -232,6 +252,7 @@ impl Job {
             return Ok(pool.handle(id));
         }
         let _work = self.work("")?;
+        self.run.journal.lock().go_past_failures(kind);
         // The task may depend on what the handler has got. Earlier calls of this kind can wait for the next checkpoint.
         if self.run.journal.lock().replay.has_unstored_delivery() {
             self.store_events().await?;

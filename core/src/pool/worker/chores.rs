@@ -13,6 +13,7 @@ use ponos_model::error::{ErrorKind, Result};
 use ponos_pool_model::pool::command::{Command, Synced};
 use ponos_pool_model::pool::store::Table;
 use ponos_pool_model::pool::task::Outcome;
+use ponos_pool_model::pool::why::listed;
 use ponos_pool_model::pool::{TaskId, routes};
 
 use super::runner::{Runner, State};
@@ -142,6 +143,16 @@ impl Runner {
                 "is a dead letter"
             };
             tracing::warn!(pool = self.pool.name(), ?id, ?kind, ?reason, "a task {what}");
+            let children = shared.live_children(&task).await?;
+            if !children.is_empty() {
+                let children = listed(&children);
+                tracing::warn!(
+                    pool = self.pool.name(),
+                    ?id,
+                    children,
+                    "the children of a task that was given up go on until it is deleted"
+                );
+            }
         }
         Ok(())
     }

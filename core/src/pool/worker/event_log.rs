@@ -4,13 +4,15 @@ use std::sync::Arc;
 
 use ponos_macros::boxed;
 use ponos_model::error::Result;
-use ponos_pool_model::pool::command::{Command, Record, Reply, Write};
+use ponos_pool_model::pool::checkpoint::{StepFailure, subject};
+use ponos_pool_model::pool::command::{Command, Record, Reply};
 use ponos_pool_model::pool::keys::{Fields, part};
 use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
 use tokio::sync::oneshot;
 
 use super::job::Job;
+use super::records::shortened;
 use super::run::Run;
 use super::runner::Runner;
 use crate::pool::shared::fenced;
@@ -45,9 +47,11 @@ impl Runner {
     #[boxed]
     pub(super) async fn write_events(&self, run: &Run) -> Result<()> {
         let _writer = run.event_writer.lock().await;
+        let mut caught = Vec::new();
         let (checkpoints, events) = {
             let mut journal = run.journal.lock();
             journal.replay.log_new_lines();
+            caught.extend(journal.replay.unstored_errors().filter(|error| error.end.is_failure()).cloned());
             (journal.checkpoints_of_unstored_errors(), journal.replay.unstored().to_vec())
         };
         let keeps = self.handlers.keeps_checkpoints(&run.task.spec.kind);
@@ -69,14 +73,37 @@ impl Runner {
         for page in events.chunks(EVENTS_PER_PAGE) {
             let position = run.journal.lock().replay.stored().len() as u64;
             let part = part::EVENTS.to_vec().number(position).number(run.task.head.fence);
-            let write =
-                Write { claim: run.task.claim(), part: part.clone().into(), value: page.to_vec().encode() };
-            self.commit(run, Arc::new(Command::Write(write)), None).await?;
+            self.write_part(run, &part, page.to_vec().encode()).await?;
             let mut journal = run.journal.lock();
             journal.replay.mark_stored(page.len());
             journal.last_page = part;
         }
+        for error in caught.iter().rev() {
+            self.report_step_failure(run, &error.name, &error.error, false).await?;
+        }
         Ok(())
+    }
+
+    /// Counts the failure of a function that does not fail its attempt, and shows it to operators.
+    #[boxed]
+    pub(super) async fn report_step_failure(
+        &self,
+        run: &Run,
+        name: &str,
+        error: &str,
+        is_retried: bool,
+    ) -> Result<()> {
+        let at = self.pool.shared.engine.now();
+        self.state.lock().observations.record(&run.task, false, at);
+        if let Some(meters) = self.meters.get(&run.task.spec.kind) {
+            meters.errors.add(1);
+        }
+        // An error in Rust need not have a text.
+        let separator = if error.is_empty() { "" } else { " with: " };
+        let error = shortened(&format!("{} has failed{separator}{error}", subject(name)));
+        let retried_step = if is_retried { name } else { "" };
+        let failure = StepFailure { retried_step: retried_step.into(), at, error };
+        self.write_part(run, part::STEP_FAILURE, failure.encode()).await
     }
 
     /// Stores what the next run needs to know of one that ends with this outcome.

@@ -18,12 +18,15 @@ use ponos_pool_model::pool::checkpoint::Restart;
 use ponos_pool_model::pool::command::{Claim, Claimed, End};
 use ponos_pool_model::pool::idleness::Branches;
 use ponos_pool_model::pool::journal::Journal;
+use ponos_pool_model::pool::keys::part;
 use ponos_pool_model::pool::machine::resident_pause;
+use ponos_pool_model::pool::mailbox::renumber;
 use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::task::{Options, Outcome, shadow};
 use tracing::Instrument;
 
 use super::branches;
+use super::compensation::has_compensated;
 use super::departure::warn_of_late_stop;
 use super::done::Done;
 use super::job::Job;
@@ -48,7 +51,7 @@ impl Runner {
         let Some(task) = Task::decode(id, head) else { return };
         let now = || self.pool.shared.engine.now();
         let refusal = |outcome| task.end(&Options::default(), outcome, now(), 0);
-        let Some((options, payload)) = Options::of_body(&body) else {
+        let Some((options, payload)) = task.input(&body) else {
             return state.ends.push(refusal(Outcome::GiveUp(unreadable(&task.id).message().to_owned())));
         };
         if !self.runtime.lease.holds() || state.is_closing {
@@ -209,6 +212,13 @@ impl Runner {
         if run.task.head.crashes > 1 && !run.task.is_resident() {
             Box::pin(time::sleep(SETTLE)).await;
         }
+        if self.handlers.compensates(&run.task.spec.kind) && !run.task.is_resident() {
+            if Box::pin(self.write_part(run, part::COMPENSATES, "1".into())).await.is_err() {
+                return Outcome::Unstarted;
+            }
+            // Its cancel comes as news.
+            Job::new(self.clone(), run.clone()).start_following();
+        }
         let call = |SharedRun(own)| branches::observe(run, self.handlers.call(Job::new(self.clone(), own)));
         let handler = async {
             match self.runtime.host {
@@ -248,14 +258,23 @@ impl Runner {
         let declined = run.control.borrow().declined.clone();
         match declined.filter(|_| !is_given_up) {
             Some(reason) => self.decline(run, reason).await,
-            None => match self.outcome(run, ended) {
-                Outcome::Again(restart) => self.with_signals(run, restart).await,
-                outcome @ Outcome::Done(_) => {
-                    self.warn_of_untaken_signals(run).await;
-                    self.outcome_of_return(run, outcome)
-                }
-                outcome => outcome,
-            },
+            None if has_compensated(run, &ended) => Outcome::Compensated,
+            None => self.with_late_news(run, self.outcome(run, ended)).await,
+        }
+    }
+
+    /// The outcome of a handler, given the signals and messages that it has not taken.
+    async fn with_late_news(&self, run: &Run, mut outcome: Outcome) -> Outcome {
+        if matches!(outcome, Outcome::Done(_)) && !run.mailboxes.lock().is_empty() {
+            outcome = self.close_mailboxes(run).await.unwrap_or(outcome);
+        }
+        match outcome {
+            Outcome::Again(restart) => self.with_signals(run, restart).await,
+            Outcome::Done(_) => {
+                self.warn_of_untaken_signals(run).await;
+                self.outcome_of_return(run, outcome)
+            }
+            _ => outcome,
         }
     }
 
@@ -265,15 +284,22 @@ impl Runner {
         if self.read_news(run).await.is_err() {
             return Outcome::Postponed(0);
         }
+        let has_children = run.journal.lock().unfinished_children().next().is_some();
+        let children = if has_children {
+            self.pool.shared.live_children(&run.task).await.unwrap_or_default()
+        } else {
+            Vec::new()
+        };
         let journal = run.journal.lock();
         let Task { id, spec, .. } = &run.task;
-        if let Some(name) = journal.unfinished_child() {
-            tracing::warn!(?id, kind = ?spec.kind, ?name, "a task begins again, which cancels a child: join it first, or add it by enqueue");
+        if let Some(name) = children.first() {
+            tracing::warn!(?id, kind = ?spec.kind, ?name, "a task begins again, which cancels a child: join it first, or start it detached");
         }
         if let Some(name) = journal.background_signal() {
             tracing::warn!(?id, kind = ?spec.kind, ?name, "a task begins again without a signal that a parallel wait has taken");
         }
-        let (signals, news) = journal.untaken_signals();
+        let (mut signals, news) = journal.untaken_signals();
+        renumber(&mut signals);
         Outcome::Again(Restart { news, signals, ..restart })
     }
 

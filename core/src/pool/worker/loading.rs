@@ -3,29 +3,23 @@
 //! A worker caches the journals of the tasks that it has suspended. So a waking reads only what is new, also if other
 //! workers have run the task meanwhile. Whenever the logs have a gap, it reads everything.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use ponos_macros::boxed;
-use ponos_model::error::{Error, Result};
-use ponos_pool_model::pool::checkpoint::Stored;
+use ponos_model::error::Result;
 use ponos_pool_model::pool::journal::Snapshot;
-use ponos_pool_model::pool::keys::{self, Fields, Key, part};
+use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::replay::events::Event;
-use ponos_pool_model::pool::wire::Wire;
 use smol_str::SmolStr;
 
 use super::run::Run;
 use super::runner::Runner;
+use crate::pool::checkpoints::count_of;
 
 /// Up to this many awaited checkpoints are simply read again. That saves a round trip for the names of the news.
 const FEW_AWAITED: usize = 4;
-
-/// As the summary counts them.
-fn count_of(checkpoints: &BTreeMap<SmolStr, Stored>) -> usize {
-    checkpoints.values().filter(|stored| stored.checkpoint.order > 0).count()
-}
 
 impl Runner {
     #[boxed]
@@ -36,17 +30,7 @@ impl Runner {
         {
             return Ok(snapshot);
         }
-        let shared = &self.pool.shared;
-        let entries = shared.checkpoint_entries(task).await?;
-        let prefix = keys::parts(task).then(part::EVENTS);
-        let pages: Vec<_> = entries.iter().filter(|entry| entry.starts_with(&prefix)).cloned().collect();
-        let (listed, events) =
-            tokio::join!(biased; shared.listed_checkpoints(task, &entries), self.read_events(&pages));
-        let (summary, checkpoints) = listed?;
-        let checkpoints = checkpoints.into_iter().collect();
-        // A signal has come behind the list of names, and its notice follows.
-        let news = if count_of(&checkpoints) < summary.count as usize { 0 } else { summary.news };
-        Ok(Snapshot { news, checkpoints, events: events?, last_page: Key::new() })
+        self.pool.shared.snapshot(task).await
     }
 
     /// Brings the journal of an earlier run up to date; `None` if the logs do not tell all that has happened since.
@@ -59,7 +43,7 @@ impl Runner {
         let (summary, _) = summary?;
         // Without that page, the engine has lost writes, or the task has begun again.
         let Some(new_pages) = pages.strip_prefix(&[last_page]) else { return Ok(None) };
-        let (events, news) = tokio::join!(biased; self.read_events(new_pages), self.names_of_news(task, snapshot.news + 1..=summary.news));
+        let (events, news) = tokio::join!(biased; shared.read_events(new_pages), self.names_of_news(task, snapshot.news + 1..=summary.news));
         let events = events?;
         let Some(mut names) = news? else { return Ok(None) };
         let mut starts = Vec::new();
@@ -82,12 +66,6 @@ impl Runner {
         snapshot.news = summary.news;
         // If the engine has fewer, an operator has forgotten some.
         Ok((count_of(&snapshot.checkpoints) == summary.count as usize).then_some(snapshot))
-    }
-
-    async fn read_events(&self, pages: &[Key]) -> Result<Vec<Event>> {
-        let pages = self.pool.shared.get(pages).await?.into_iter().flatten();
-        let pages: Option<Vec<Vec<Event>>> = pages.map(Wire::decode).collect();
-        Ok(pages.ok_or_else(|| Error::internal("the events of the task are unreadable"))?.concat())
     }
 
     /// The checkpoints that these pieces of news are about; `None` if release 0.3.0 has announced one, which logs no name.

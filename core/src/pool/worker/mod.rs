@@ -3,6 +3,8 @@
 mod branches;
 mod children;
 mod chores;
+mod compensation;
+mod dead_letters;
 mod decline;
 mod departure;
 mod done;
@@ -20,6 +22,7 @@ mod loading;
 mod losses;
 mod mailbox;
 mod membership;
+mod messages;
 mod observations;
 mod once;
 mod ordering;
@@ -32,6 +35,7 @@ mod run;
 mod runner;
 mod scheduler;
 mod session;
+mod step_retries;
 mod suspension;
 mod waits;
 mod writes;
@@ -52,6 +56,8 @@ use ponos_macros::boxed;
 
 use ponos_base::handler::Host;
 use ponos_model::error::{Error, Result};
+use ponos_pool_model::pool::NEVER;
+use ponos_pool_model::pool::command::Command;
 use ponos_pool_model::pool::records::Served;
 use ponos_pool_model::pool::task::Options;
 
@@ -208,6 +214,10 @@ impl Handlers {
         self.defaults.get(kind).is_some_and(|options| options.keep_checkpoints)
     }
 
+    fn compensates(&self, kind: &str) -> bool {
+        self.defaults.get(kind).is_some_and(|options| options.compensates)
+    }
+
     fn cancels_on_stop(&self, kind: &str) -> bool {
         self.defaults.get(kind).is_some_and(|options| options.cancel_on_stop)
     }
@@ -225,6 +235,11 @@ impl Handlers {
         }
         if let Some(kind) = self.defaults.keys().find(|kind| !self.kinds.contains_key(*kind)) {
             return Err(Error::invalid(format!("there are defaults for the kind {kind:?}, but no handler")));
+        }
+        if let Some((kind, _)) =
+            self.defaults.iter().find(|(kind, options)| options.on_dead.as_ref() == Some(kind))
+        {
+            return Err(Error::invalid(format!("on_dead of the kind {kind:?} must name another kind")));
         }
         self.defaults.values().try_for_each(|options| options.stored().map(drop))
     }
@@ -274,6 +289,11 @@ impl Pool {
             }
             options.check()?;
             handlers.check()?;
+            // Before its first task can end.
+            handlers.declare_on_dead(&self.shared).await?;
+            if let Some(bytes) = options.keep_record_bytes {
+                self.shared.apply(Command::LimitArchive(bytes.min(NEVER))).await?;
+            }
             Ok(Worker { runner: Runner::begin(self, handlers, options, host).await? })
         };
         begun.await.map_err(|error: Error| error.at("pool.work", self.name()))

@@ -1,6 +1,5 @@
 //! Checkpoints whose value a function of the handler makes.
 
-use std::fmt::Display;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -9,7 +8,6 @@ use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, excerpt};
 use ponos_model::hash;
-use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, CheckpointState, Stored, subject};
 use ponos_pool_model::pool::command::{Command, Record};
 use ponos_pool_model::pool::journal::Wait;
@@ -20,7 +18,7 @@ use ponos_pool_model::pool::wire::Wire;
 
 use super::job::Job;
 use super::ordering::{OpenCall, error_end};
-use super::records::{Work, shortened};
+use super::records::Work;
 use super::run::RunningFunction;
 use crate::pool::options::check_name;
 use crate::step::StepBuilder;
@@ -43,6 +41,8 @@ pub enum FunctionEnd {
         error: String,
         /// What its language needs to make it again; it may be empty.
         detail: Bytes,
+        /// Whether the policy of its step rules out a retry.
+        is_permanent: bool,
     },
     /// Its time-out was over first.
     TimedOut,
@@ -71,9 +71,9 @@ pub enum NextAction {
 }
 
 /// A function of `once` that has begun. If it is dropped before its end is reported, its name is free again.
-struct Function<'a> {
-    job: &'a Job,
-    name: &'a str,
+pub(super) struct Function<'a> {
+    pub(super) job: &'a Job,
+    pub(super) name: &'a str,
 }
 
 impl Function<'_> {
@@ -87,7 +87,7 @@ impl Function<'_> {
         job.run.journal.lock().free(name);
     }
 
-    async fn end(self, end: FunctionEnd) -> Result<NextAction> {
+    pub(super) async fn end(self, end: FunctionEnd) -> Result<NextAction> {
         let Self { job, name } = self;
         // `end_once` takes over its work.
         std::mem::forget(self);
@@ -155,35 +155,12 @@ impl Job {
         Ok(self.recall(name).unwrap_or_default())
     }
 
-    async fn has_to_run(&self, name: &str, retries: Option<u32>) -> Result<bool> {
+    pub(super) async fn has_to_run(&self, name: &str, retries: Option<u32>) -> Result<bool> {
         match super::branches::as_wait(self.begin_once(name, retries)).await? {
             // The earlier run was in another language.
             FunctionStart::Raise(_) => Err(earlier_error(name, "").at("job.once", self.kind())),
             start => Ok(start == FunctionStart::Run),
         }
-    }
-
-    /// As [`Job::once`], but after an error only this function is retried, up to `retries` times, with the pauses of the task.
-    /// Then the last error is stored. Each run gets it, so the handler can undo earlier steps.
-    ///
-    /// *Errors*: `Conflict` with the stored error; otherwise as [`Job::once`].
-    pub async fn once_retried<E: Display, F: Future<Output = Result<Bytes, E>>>(
-        &self,
-        name: &str,
-        retries: u32,
-        mut step: impl FnMut() -> F,
-    ) -> Result<Bytes> {
-        while self.has_to_run(name, Some(retries)).await? {
-            let function = Function { job: self, name };
-            let end = step().await.map_or_else(
-                |error| FunctionEnd::Failed { error: error.to_string(), detail: Bytes::new() },
-                FunctionEnd::Returned,
-            );
-            if function.end(end).await? == NextAction::Return {
-                break;
-            }
-        }
-        Ok(self.recall(name).unwrap_or_default())
     }
 
     /// Does a step on maps and streams together with a checkpoint: both are stored, or nothing. So it counts exactly once, however
@@ -272,6 +249,9 @@ impl Job {
             self.note_activity();
             self.check_awake()?;
             let (call, recorded) = self.open_call(name).await?;
+            if self.was_interrupted(name, recorded.as_ref()) {
+                return Err(self.raise_cancel(call, name).await);
+            }
             if let Some(error) = recorded.filter(|recorded| recorded.end != CallEnd::Outcome) {
                 call.end_in_order(error.clone()).await?;
                 return replayed(error);
@@ -286,6 +266,7 @@ impl Job {
                     self.run.functions.lock().entry(name.into()).or_default().push(function);
                     Ok(FunctionStart::Run)
                 }
+                Err(error) if Self::is_interruption(&error) => Err(self.raise_cancel(call, name).await),
                 Err(error) => {
                     call.withdraw();
                     Err(error)
@@ -372,15 +353,18 @@ impl Job {
                 (FunctionEnd::Unencodable(reason), _) => {
                     self.record_failure(name, self.done(), &reason).await
                 }
-                (FunctionEnd::Failed { error, .. }, Some(retries)) => {
-                    return self.retry(call, name, &error, retries).await;
+                (FunctionEnd::Failed { error, detail, is_permanent: true }, _) => {
+                    return self.retry(call, name, &error, bounded(detail), 0).await;
+                }
+                (FunctionEnd::Failed { error, detail, .. }, Some(retries)) => {
+                    return self.retry(call, name, &error, bounded(detail), retries).await;
                 }
                 (FunctionEnd::TimedOut, Some(retries)) => {
-                    return self.retry(call, name, "it has timed out", retries).await;
+                    return self.retry(call, name, "it has timed out", Bytes::new(), retries).await;
                 }
-                (FunctionEnd::Failed { error, detail }, None) => {
-                    let detail = if detail.len() <= MAX_ERROR_DETAIL_BYTES { detail } else { Bytes::new() };
-                    self.raise(call, name, error_end(CallEnd::Error, first_line(&error), detail)).await?;
+                (FunctionEnd::Failed { error, detail, .. }, None) => {
+                    self.raise(call, name, error_end(CallEnd::Error, first_line(&error), bounded(detail)))
+                        .await?;
                     return Ok(NextAction::Raise);
                 }
                 (FunctionEnd::TimedOut, None) => {
@@ -410,7 +394,7 @@ impl Job {
         } else {
             self.run.journal.lock().replay.predict(call.state.id)
         };
-        self.record(name, Checkpoint { among, ..self.done() }, result).await
+        self.record(name, Checkpoint { among, began: call.began(), ..self.done() }, result).await
     }
 
     /// Waits for the turn of an error that the handler gets.
@@ -418,23 +402,10 @@ impl Job {
         self.run.journal.lock().free(name);
         if self.records_errors() { call.end_in_order(error).await } else { Ok(()) }
     }
+}
 
-    /// The next `begin_once` waits for the retry, or fails with the last error.
-    async fn retry(&self, call: OpenCall<'_>, name: &str, error: &str, retries: u32) -> Result<NextAction> {
-        self.run.journal.lock().free(name);
-        // A function that was stopped has not failed.
-        self.check_open()?;
-        let failures = self.known(name, ONCE)?.map_or(0, |stored| stored.checkpoint.failures) + 1;
-        tracing::warn!(id = ?self.id(), kind = ?self.kind(), ?name, failures, error = ?first_line(error), "a function of once failed");
-        let pause = self.run.options.retry().pause(failures, time::random_u64());
-        let due = self.now().saturating_add(pause).min(NEVER);
-        let state = if failures > retries { CheckpointState::Failed } else { CheckpointState::Pending };
-        let failed =
-            Checkpoint { state, failures, error: shortened(error), ..self.new_checkpoint(ONCE, due) };
-        let stored = self.record(name, failed, Bytes::new()).await;
-        call.withdraw();
-        stored.map(|_| NextAction::Repeat)
-    }
+fn bounded(detail: Bytes) -> Bytes {
+    if detail.len() <= MAX_ERROR_DETAIL_BYTES { detail } else { Bytes::new() }
 }
 
 /// What a run gets in place of an error that an earlier one has gone past.

@@ -19,7 +19,7 @@ use super::job::Job;
 use super::run::CallState;
 
 /// A wait is counted in ticks, so that a pause of the process does not use it up.
-const TICK_MS: u64 = 50;
+pub(super) const TICK_MS: u64 = 50;
 
 /// How long the next delivery waits for a caller to take the last one. A handler in Rust may not poll that call.
 const RUST_PICK_UP: Duration = Duration::from_millis(10);
@@ -43,6 +43,11 @@ impl Drop for OpenCall<'_> {
 impl<'a> OpenCall<'a> {
     pub(super) const fn resume(job: &'a Job, state: CallState) -> Self {
         Self { job, state }
+    }
+
+    /// When it began, by the engine's clock.
+    pub(super) fn began(&self) -> u64 {
+        self.job.now().saturating_sub(time::whole_ms(time::since(self.state.began)))
     }
 
     /// It stays open until it is [resumed](Self::resume).
@@ -144,7 +149,14 @@ impl Job {
         let ordered = async {
             self.note_activity();
             let (call, recorded) = self.open_call(name).await?;
-            let stored = wait.await;
+            let stored = if self.was_interrupted(name, recorded.as_ref()) {
+                Err(Self::interruption())
+            } else {
+                wait.await
+            };
+            if stored.as_ref().is_err_and(Self::is_interruption) {
+                return Err(self.raise_cancel(call, name).await);
+            }
             if recorded.is_none() {
                 self.let_enqueues_catch_up().await;
             }
@@ -266,6 +278,6 @@ pub(super) fn error_end(end: CallEnd, first_line: &str, error_detail: Bytes) -> 
     Delivery { end, error: SmolStr::new(first_line), error_detail, ..Delivery::default() }
 }
 
-async fn tick() {
+pub(super) async fn tick() {
     time::sleep_awake(time::awake() + Duration::from_millis(TICK_MS)).await;
 }

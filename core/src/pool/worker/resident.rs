@@ -7,7 +7,7 @@ use ponos_pool_model::pool::task::{Message, Outcome};
 
 use super::job::Job;
 use super::run::Control;
-use crate::pool::resident::answer;
+use crate::pool::requests::answer;
 use crate::step::StepBuilder;
 
 /// The most messages in one turn.

@@ -4,6 +4,7 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_pool_model::pool::command::{Command, Reply};
 use ponos_pool_model::pool::machine::TASKS_PER_SWEEP;
+use ponos_pool_model::pool::records::Member;
 use ponos_pool_model::pool::retention::{self, Retention};
 use ponos_pool_model::pool::wire::Wire;
 
@@ -13,6 +14,11 @@ use crate::pool::WorkOptions;
 
 /// The time between two sweeps that have little to do, in milliseconds.
 const PAUSE: u64 = 1_000;
+
+/// How often a sweep looks for the dead letters of workers that do not know `on_dead`.
+const DEAD_LETTER_POLL_MS: u64 = 5_000;
+
+const OLDER_RELEASES: [&str; 2] = ["0.2.0", "0.3.0"];
 
 impl Runner {
     pub(super) fn retention(&self) -> Retention {
@@ -26,6 +32,7 @@ impl Runner {
         let version = shared.header().await?.members;
         let members: Vec<_> =
             shared.living_workers().await?.into_iter().map(|worker| worker.member).collect();
+        self.note_older_workers(&members);
         let default = WorkOptions::default().retention(shared.options.slots);
         let wishes = retention::wishes(&members, &default);
         let stored = shared.get(&wishes.keys().cloned().collect::<Vec<_>>()).await?;
@@ -41,6 +48,24 @@ impl Runner {
             shared.apply(Command::Retain((version, rows))).await?;
         }
         Ok(())
+    }
+
+    /// Releases before 0.4.0 know neither `on_dead` nor `compensates`.
+    fn note_older_workers(&self, members: &[Member]) {
+        let is_older =
+            |member: &Member| member.process.as_ref().is_none_or(|it| OLDER_RELEASES.contains(&&*it.version));
+        if !members.iter().any(is_older) {
+            return;
+        }
+        let defaults = &self.handlers.defaults;
+        self.state.lock().session.polls_dead_letters =
+            defaults.values().any(|options| options.on_dead.is_some());
+        if defaults.values().any(|options| options.compensates) {
+            tracing::warn!(
+                pool = self.pool.name(),
+                "a worker of an earlier release may end a task without its compensation: upgrade it"
+            );
+        }
     }
 
     /// Brings the next sweep forward after a sync that has shown more tasks to have ended.
@@ -80,6 +105,9 @@ impl Runner {
         session.has_swept = true;
         session.unswept = 0;
         session.sweep = if swept.next == 0 { 0 } else { swept.next.max(shared.engine.now() + PAUSE) };
+        if session.polls_dead_letters {
+            session.sweep = session.sweep.min(shared.engine.now() + DEAD_LETTER_POLL_MS);
+        }
         Ok(())
     }
 }

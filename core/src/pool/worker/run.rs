@@ -13,6 +13,7 @@ use ponos_base::time::settable::Busy;
 use ponos_model::call::CancelLevel;
 use ponos_pool_model::pool::TaskId;
 use ponos_pool_model::pool::journal::Journal;
+use ponos_pool_model::pool::mailbox::Envelope;
 use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::replay::CallId;
 use ponos_pool_model::pool::task::{Message, Moves, Options, Outcome};
@@ -32,6 +33,10 @@ pub(super) struct Run {
     pub(super) journal: Mutex<Journal>,
     /// The functions of `once` that run, by name.
     pub(super) functions: Mutex<BTreeMap<SmolStr, Vec<RunningFunction>>>,
+    /// The first and the longest pause of the functions that have their own, by name.
+    pub(super) backoffs: Mutex<BTreeMap<SmolStr, (u64, u64)>>,
+    /// The mailboxes that its handler has read, by name.
+    pub(super) mailboxes: Mutex<BTreeMap<SmolStr, MailboxCursor>>,
     /// What tells each completed call of its turn. The call drops the inner sender when it has taken its end.
     pub(super) turns: Mutex<BTreeMap<CallId, oneshot::Sender<oneshot::Sender<Infallible>>>>,
     /// Held while events are on their way to the engine.
@@ -58,6 +63,14 @@ pub(super) struct CallState {
 pub(super) struct RunningFunction {
     pub(super) call: CallState,
     pub(super) retries: Option<u32>,
+}
+
+/// How far a handler has read a mailbox of its task.
+#[derive(Default)]
+pub(super) struct MailboxCursor {
+    pub(super) taken: u64,
+    /// The last message, if it is a request without an answer.
+    pub(super) request: Option<Envelope>,
 }
 
 /// What wakes the tasks that follow the journal of a run.
@@ -196,6 +209,8 @@ impl Run {
             call,
             journal: Mutex::default(),
             functions: Mutex::default(),
+            backoffs: Mutex::default(),
+            mailboxes: Mutex::default(),
             turns: Mutex::default(),
             event_writer: tokio::sync::Mutex::default(),
             job_clones: Arc::default(),

@@ -28,6 +28,8 @@ pub(super) struct Session {
     pub(super) sweep: u64,
     /// The first sweep also stores its retention.
     pub(super) has_swept: bool,
+    /// Whether its sweeps have to find the dead letters of older workers.
+    pub(super) polls_dead_letters: bool,
     /// How many tasks it has ended since its last sweep.
     pub(super) unswept: usize,
     /// The number of the sync before its last sweep. The two take turns when both have much to do.

@@ -128,6 +128,9 @@ impl Job {
                 if journal.is_over(wait, now) {
                     return Ok(());
                 }
+                if journal.cancel_ends_wait(wait) {
+                    return Err(Self::interruption());
+                }
                 open.get_or_insert_with(|| Open(&self.run, journal.open(wait.clone())));
                 journal.due(wait)
             };
@@ -198,6 +201,10 @@ impl Job {
         }
         let work = self.work(name)?;
         self.let_enqueues_catch_up().await;
+        if self.run.journal.lock().cancel_ends_step() {
+            return Err(Self::interruption());
+        }
+        self.run.journal.lock().go_past_failures(name);
         self.store_events().await?;
         self.check_open()?;
         if self.stop_reason() != Some(CancelLevel::Draining) {

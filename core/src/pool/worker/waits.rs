@@ -8,7 +8,7 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::checkpoint::{
-    Checkpoint, CheckpointKind, CheckpointState, MAX_CHECKPOINTS, Stored,
+    Checkpoint, CheckpointKind, CheckpointState, MAX_CHECKPOINTS, Stored, timeout_name,
 };
 use ponos_pool_model::pool::journal::Wait;
 use ponos_pool_model::pool::wire::Wire;
@@ -104,6 +104,16 @@ impl Job {
         let stored = self.in_order(name, first).await.map_err(|error| error.at("job.first", self.kind()))?;
         let has_winner = stored.checkpoint.state == CheckpointState::Done;
         Ok(has_winner.then(|| String::from_utf8_lossy(&stored.value).into_owned()))
+    }
+
+    /// Whether a checkpoint gets its outcome in time. A handler may wait again after a time-out, and each wait has a checkpoint.
+    pub(super) async fn ends_within(&self, awaited: &str, timeout: Option<Duration>) -> Result<bool> {
+        if timeout.is_none() {
+            return Ok(true);
+        }
+        let mut names = (1..=MAX_CHECKPOINTS).map(|count| timeout_name(awaited, count));
+        let name = names.find(|name| !self.run.journal.lock().replay.has_begun(name)).unwrap_or_default();
+        Ok(self.first(&name, &[awaited], timeout).await?.is_some())
     }
 
     async fn record_winner(&self, name: &str, wait: &Wait, pending: Checkpoint) -> Result<Stored> {

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::{ErrorKind, Result};
 use ponos_pool_model::pool::checkpoint::Stored;
-use ponos_pool_model::pool::command::{Command, Reply};
+use ponos_pool_model::pool::command::{Command, Reply, Write};
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::{Inbox, State};
 use ponos_pool_model::pool::wire::Wire;
@@ -96,6 +97,12 @@ impl Runner {
     /// Whether a run may still write.
     pub(super) fn counts(&self, run: &Run) -> bool {
         self.runtime.lease.holds() && !run.control.borrow().is_over
+    }
+
+    /// Writes a part of a task for the worker itself, so also after its handler has stopped.
+    pub(super) async fn write_part(&self, run: &Run, part: &[u8], value: Bytes) -> Result<()> {
+        let write = Write { claim: run.task.claim(), part: Bytes::copy_from_slice(part), value };
+        self.commit(run, Arc::new(Command::Write(write)), None).await.map(drop)
     }
 
     #[boxed]

@@ -16,6 +16,15 @@ pub const MAX_CHECKPOINTS: usize = 10_000;
 /// How many bytes their values may have together.
 pub const MAX_BYTES: usize = 16 << 20;
 
+/// The signal by which a cancel or an expiry reaches a task that compensates. Its value is one of the next two.
+pub const CANCEL_SIGNAL: &str = "(cancel)";
+/// A program or an operator has cancelled the task.
+pub const CANCELLED: &str = "cancelled";
+/// Its deadline has passed.
+pub const EXPIRED: &str = "expired";
+
+const TIMEOUT_INFIX: &str = " (timeout ";
+
 /// What makes the value of a checkpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 #[non_exhaustive]
@@ -129,6 +138,16 @@ structs! {
         pub keeps: bool,
     }
 
+    /// The last failure of a function of `once`, while its task goes on.
+    pub struct StepFailure {
+        /// The step whose success ends it; empty if the handler has got the error, so that any success does.
+        pub retried_step: SmolStr,
+        /// When it happened.
+        pub at: u64,
+        /// Its text, which names the step.
+        pub error: Bytes,
+    }
+
     /// How a task begins again.
     pub struct Restart {
         /// The [`Summary::news`] at which `signals` were read. If there is more, the handler runs once more instead.
@@ -197,6 +216,29 @@ impl Checkpoint {
 #[must_use]
 pub fn subject(name: &str) -> String {
     format!("the checkpoint {}", quoted(name))
+}
+
+/// The checkpoint of a time-out of the wait for another one. A handler may wait again, so they are counted.
+#[must_use]
+pub fn timeout_name(awaited: &str, count: usize) -> String {
+    format!("{awaited}{TIMEOUT_INFIX}{count})")
+}
+
+/// The awaited checkpoint in such a name.
+#[must_use]
+pub fn awaited_by_timeout(name: &str) -> Option<&str> {
+    name.rsplit_once(TIMEOUT_INFIX).map(|(awaited, _)| awaited)
+}
+
+impl StepFailure {
+    /// For how long operators see an error that the handler has gone past.
+    const CAUGHT_ERROR_VISIBLE_MS: u64 = 1_800_000;
+
+    /// Whether operators still see it.
+    #[must_use]
+    pub fn is_current(&self, now: u64) -> bool {
+        !self.retried_step.is_empty() || now < self.at + Self::CAUGHT_ERROR_VISIBLE_MS
+    }
 }
 
 impl Stored {

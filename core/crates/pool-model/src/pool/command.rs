@@ -81,6 +81,18 @@ tagged! {
         Call(Box<Call>) = 32,
         /// A worker stores what operators see of it and of the pool.
         Report(Report) = 33,
+        /// As [`Command::Call`], but the child outlives its parent.
+        CallDetached(Box<Call>) = 34,
+        /// Lets a checkpoint wait for its child again, or gives it the child's new outcome.
+        Reattach(Reattach) = 35,
+        /// As [`Command::Resume`], if the task still has this fence. A cancelled task goes on from its checkpoints.
+        Repair((u64, Resume)) = 36,
+        /// Puts a message into a mailbox of a task.
+        Notify(Notify) = 37,
+        /// Sets how many bytes the archive may have.
+        LimitArchive(u64) = 38,
+        /// Sets the kind of the tasks that follow the deaths of a kind; an empty one ends that.
+        OnDead((SmolStr, SmolStr)) = 39,
     }
 }
 
@@ -101,6 +113,9 @@ impl Command {
                 | Self::RunNow(_)
                 | Self::Delete(_)
                 | Self::Resume(_)
+                | Self::Repair(_)
+                | Self::Reattach(_)
+                | Self::Notify(_)
         )
     }
 
@@ -113,9 +128,11 @@ impl Command {
             Self::End(end) | Self::Complete(end) => end.value.len(),
             Self::Write(write) => write.value.len(),
             Self::Record(record) => record.new.value.len(),
-            Self::Signal(signal) => signal.value.len(),
-            Self::Call(call) => call.add.tasks.iter().map(|(_, body)| body.len()).sum(),
-            Self::Resume(resume) => resume.body.len(),
+            Self::Signal(signal) | Self::Notify(Notify { signal, .. }) => signal.value.len(),
+            Self::Call(call) | Self::CallDetached(call) => {
+                call.add.tasks.iter().map(|(_, body)| body.len()).sum()
+            }
+            Self::Resume(resume) | Self::Repair((_, resume)) => resume.body.len(),
             Self::Post(post) => post.message.len(),
             Self::Accept(accept) => accept.kept.iter().map(Bytes::len).sum(),
             Self::Declare(declare) => declare.template.len(),
@@ -132,8 +149,13 @@ impl Command {
             Self::Sync(_) | Self::Leave(_) | Self::Route(_) | Self::Sweep(_) | Self::Assign(_) => 200,
             Self::Tick(tick) => 4 + 3 * tick.adds.len(),
             Self::Accept(accept) => 4 + accept.messages as usize,
-            Self::Resume(resume) => 12 + 4 * resume.forget.len(),
-            Self::Cancel(_) | Self::RunNow(_) | Self::Delete(_) | Self::Call(_) => 12,
+            Self::Resume(resume) | Self::Repair((_, resume)) => 12 + 4 * resume.forget.len(),
+            Self::Cancel(_)
+            | Self::RunNow(_)
+            | Self::Delete(_)
+            | Self::Call(_)
+            | Self::CallDetached(_)
+            | Self::Reattach(_) => 12,
             _ => 4,
         }
     }
@@ -145,6 +167,8 @@ impl Command {
             self,
             Self::Add(_)
                 | Self::Call(_)
+                | Self::CallDetached(_)
+                | Self::Notify(_)
                 | Self::Signal(_)
                 | Self::Post(Post { stop: false, .. })
                 | Self::Import(_)
@@ -172,9 +196,11 @@ pub enum Ending {
     Wait,
     /// The task starts afresh. The value is a [`Restart`](super::checkpoint::Restart).
     Again,
+    /// The handler has dealt with a cancel or an expiry, which now ends the task.
+    Compensated,
 }
 
-codes!(Ending { Requeue, Unstarted, Done, Discard, GiveUp, Open, Wait, Again });
+codes!(Ending { Requeue, Unstarted, Done, Discard, GiveUp, Open, Wait, Again, Compensated });
 
 /// What becomes of a new task whose unique name is taken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
@@ -393,6 +419,24 @@ structs! {
         pub record: Record,
         /// The child.
         pub add: Add,
+    }
+
+    /// See [`Command::Reattach`].
+    pub struct Reattach {
+        /// The parent, with the fence of its last run. A later run may have acted on the child's failure.
+        pub parent: Claim,
+        /// The name of the checkpoint.
+        pub name: SmolStr,
+        /// Whether the child ends with this parent.
+        pub is_own: bool,
+    }
+
+    /// See [`Command::Notify`].
+    pub struct Notify {
+        /// The name of the mailbox, and the [`Envelope`](super::mailbox::Envelope).
+        pub signal: Signal,
+        /// What adds the task if it does not exist, or nothing.
+        pub start: Vec<Add>,
     }
 
     /// See [`Command::Post`].

@@ -64,6 +64,14 @@ constants! {
     CHORE_TIMEOUT_MS: u64 = 1_000;
     /// How late a timer may be before another worker becomes the timekeeper.
     MAX_TIMER_DELAY_MS: u64 = 200;
+    /// The size of the archive of a new pool.
+    DEFAULT_ARCHIVE_BYTES: u64 = 64 << 20;
+    /// About what a task in the archive takes beside its body.
+    ARCHIVED_TASK_BYTES: u64 = 200;
+    /// About what a checkpoint takes beside its value.
+    ARCHIVED_CHECKPOINT_BYTES: u64 = 700;
+    /// How many workers may die under a task, unless it says otherwise.
+    DEFAULT_CRASHES: u32 = 5;
 
     // Only the script has these. They change its speed, and not its results.
 
@@ -71,6 +79,8 @@ constants! {
     MAX_FAST_ADDS: usize = 1_000;
     /// From this many ready queues on, a sync could run out of effort, so it does not take the fast path.
     TOO_MANY_FAST_QUEUES: usize = 17;
+    /// How many more old tasks of the archive the fast path may drop than it adds.
+    SPARE_ARCHIVE_ENTRIES: usize = 8;
     /// A longer page of the index is read again when it changes in its middle.
     MAX_SEARCHED_ENTRIES: usize = 32;
     /// After this many look-ups of limits, a call asks whether it is cheaper to read them all.

@@ -10,7 +10,7 @@ const PLACEHOLDER: char = '…';
 /// stays, because it tells causes apart.
 #[must_use]
 pub fn error_pattern(error: &str) -> String {
-    let line = error.trim_start().lines().next().unwrap_or_default();
+    let line = root_cause(error.trim_start().lines().next().unwrap_or_default());
     let is_in_word = |letter: char| letter.is_alphanumeric() || "-_.@/".contains(letter);
     let mut pattern = String::new();
     for piece in line.split_inclusive(|letter| !is_in_word(letter)) {
@@ -23,6 +23,17 @@ pub fn error_pattern(error: &str) -> String {
         }
     }
     pattern.chars().take(LONGEST).collect::<String>().trim_end().to_owned()
+}
+
+/// The error of a step or a child without what its parents have put around it, so that all of them are in one group.
+fn root_cause(mut line: &str) -> &str {
+    while let Some((_, named)) = line.split_once("the checkpoint \"")
+        && let Some((_, failure)) = named.split_once("\" has failed")
+        && let Some((_, cause)) = failure.split_once(" with: ")
+    {
+        line = cause;
+    }
+    line
 }
 
 fn varies(word: &str) -> bool {
@@ -46,6 +57,10 @@ mod tests {
             ("no mailbox 'ann@example.com' (7f3a-9c)", "no mailbox '…' (…)"),
             ("HTTP 503 from /orders/17", "HTTP 503 from …"),
             ("KeyError: 'größe'", "KeyError: 'größe'"),
+            (
+                "ConflictError: the checkpoint \"pay\" has failed: its task \"t.x\" was given up with: OSError: down",
+                "OSError: down",
+            ),
             ("", ""),
         ] {
             assert_eq!(error_pattern(error), pattern);

@@ -3,6 +3,7 @@
 //! Guarantees: a run is never suspended while a function of `once` or a write is under way, or while one of its waits is over. It
 //! reports as seen only news that it has read.
 
+mod cancel;
 mod deliveries;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,13 +11,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use ponos_model::error::quoted;
 use smol_str::SmolStr;
 
-use super::NEVER;
 use super::checkpoint::{CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Seen, Stored, subject};
 use super::idleness::{Branches, Idleness, LINGER_MS, RECHECK_MS};
 use super::keys::Key;
-use super::replay::events::{Event, RunWrites};
+use super::replay::events::{Event, RunWrites, WentPast};
 use super::replay::{Replay, UNORDERED};
 use super::task::Outcome;
+use super::{NEVER, repair};
 
 /// How the names of the signals begin by which a branch that a suspension has missed wakes its task.
 const LATE_BRANCH_PREFIX: &str = "(slow branch ";
@@ -88,6 +89,7 @@ pub struct Journal {
     /// The names of the calls that have begun and not got their outcomes.
     open_names: BTreeSet<SmolStr>,
     delivered: deliveries::Delivered,
+    cancel: cancel::Cancel,
     checkpoints: BTreeMap<SmolStr, Stored>,
     bytes: usize,
     seen: Seen,
@@ -108,6 +110,8 @@ pub struct Journal {
     moves: u64,
     /// The stored failures that the handler has got since it last began a function.
     failures: Vec<SmolStr>,
+    /// Whether it has got one at all.
+    has_got_failure: bool,
     has_limits: bool,
     has_advanced: bool,
     has_returned: bool,
@@ -129,6 +133,7 @@ impl Journal {
             }
             journal.learn(name, stored);
         }
+        journal.load_cancel();
         journal
     }
 
@@ -312,7 +317,23 @@ impl Journal {
 
     /// Notes that the handler gets the failure of a checkpoint, which every run would get.
     pub fn hand_out_failure(&mut self, name: &str) {
+        self.has_got_failure = true;
         self.failures.push(name.into());
+    }
+
+    /// Logs that the handler begins this step although it has got stored errors.
+    pub fn go_past_failures(&mut self, step: &str) {
+        for name in &self.failures {
+            let Some(stored) = self.checkpoints.get(name) else { continue };
+            if repair::step_after(name, &stored.checkpoint, self.replay.events()).is_none() {
+                let checkpoint_began = stored.checkpoint.began;
+                self.replay.log(Event::WentPast(WentPast {
+                    name: name.clone(),
+                    checkpoint_began,
+                    step: step.into(),
+                }));
+            }
+        }
     }
 
     /// The handler goes on after the failures that it has got.
@@ -467,7 +488,9 @@ impl Journal {
 
     /// Suspends the run if it is idle, and none of its waits is over. Returns whether it did.
     pub fn suspend(&mut self, now: u64) -> bool {
-        if self.idle_mark().is_none() || self.waits.values().any(|wait| self.is_over(wait, now)) {
+        if self.idle_mark().is_none()
+            || self.waits.values().any(|wait| self.is_over(wait, now) || self.cancel_ends_wait(wait))
+        {
             return false;
         }
         let is_doubtful =

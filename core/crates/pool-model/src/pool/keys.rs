@@ -75,6 +75,10 @@ pub const EXTENSION: &[u8] = b"X";
 pub const AGE_CURSORS: &[u8] = b"G";
 /// The record with the retention of the kinds that have none of their own.
 pub const OTHER_RETENTION: &[u8] = b"g";
+/// The record of the [`Archive`](super::archive::Archive).
+pub const ARCHIVE: &[u8] = b"I";
+/// The record with the stamp up to which dead letters have got their tasks of `on_dead`. A pool without that option lacks it.
+pub const DEAD_CURSOR: &[u8] = b"V";
 /// The record of the [`Notes`](super::activity::Notes).
 pub const NOTES: &[u8] = b"Y";
 /// The prefix of the entries that say which [priorities](priority) the kinds have had.
@@ -135,6 +139,22 @@ named! {
     tally = letter::TALLY;
     /// The record that says up to which entry the tasks in a final state are on their [shelves](shelf).
     shelved = letter::SHELVED;
+    /// The entry of a task that has the part [`STEP_FAILURE`](part::STEP_FAILURE).
+    failing = letter::FAILING;
+    /// The record with the [`OnDead`](super::origin::OnDead) of a kind.
+    on_dead = letter::ON_DEAD;
+}
+
+/// The record of the [`Archived`](super::archive::Archived) task that has ended at this stamp.
+#[must_use]
+pub fn archived(stamp: u64) -> Key {
+    key(letter::ARCHIVED).number(stamp)
+}
+
+/// The prefix of a shelf of the archive. An entry has a stamp and a size, and that of a workflow also its id.
+#[must_use]
+pub fn archive_shelf(is_workflow: bool) -> Key {
+    key(letter::ARCHIVED).then([u8::from(is_workflow)])
 }
 
 /// The prefix of the accounts that count suspended tasks, and of their entries.
@@ -332,6 +352,8 @@ pub mod part {
     pub const PLACE: &[u8] = b"h";
     /// The [log](crate::pool::log).
     pub const LOG: &[u8] = b"l";
+    /// The [`DeadLetter`](crate::pool::origin::DeadLetter) for which the task was added.
+    pub const DEAD_LETTER: &[u8] = b"o";
     /// What the following ones begin with.
     pub const TRANSIENT: &[u8] = b"t";
     /// With a name: the order and the id of the child that this checkpoint has added, until that ends.
@@ -350,6 +372,14 @@ pub mod part {
     pub const INPUT: &[u8] = b"ti";
     /// With a position: the key of the [shared result](super::shared_result) of a predecessor.
     pub const SHARED_INPUT: &[u8] = b"tj";
+    /// The last [`StepFailure`](crate::pool::checkpoint::StepFailure).
+    pub const STEP_FAILURE: &[u8] = b"te";
+    /// There once a handler that compensates has started. Its value means nothing.
+    pub const COMPENSATES: &[u8] = b"tc";
+    /// With a name: the number of the last message in that mailbox.
+    pub const MAILBOX: &[u8] = b"tb";
+    /// The fence of a run that is about to end its task, and takes no more messages.
+    pub const CLOSED: &[u8] = b"tf";
     /// The workers that could not read the task.
     pub const DECLINED: &[u8] = b"td";
     /// There once a resident has reported that it is ready. Its value means nothing.
@@ -368,6 +398,10 @@ pub mod part {
 pub enum Timer {
     /// The ready tasks of a tenant follow it to its group.
     Regroup = b'A',
+    /// Dead letters get their tasks of `on_dead`.
+    DeadLetters = b'D',
+    /// The archive is trimmed.
+    Archive = b'I',
     /// A task expires.
     Deadline = b'E',
     /// The followers of a task learn of its end.
@@ -390,6 +424,8 @@ pub enum Timer {
 
 super::wire::codes!(Timer {
     Regroup,
+    DeadLetters,
+    Archive,
     Deadline,
     Followers,
     Garbage,

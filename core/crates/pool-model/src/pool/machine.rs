@@ -8,14 +8,18 @@
 //! Each file here has a twin with its name in `lua/pool`. A test compares their replies and stored bytes.
 
 mod add;
+mod archive;
 mod checkpoints;
 mod children;
 mod claim;
+mod compensation;
+mod dead_letters;
 mod ends;
 mod followers;
 mod fronts;
 mod import;
 mod limits;
+mod mailbox;
 mod merge;
 mod moves;
 mod names;
@@ -34,7 +38,7 @@ pub use self::ends::resident_pause;
 pub use self::merge::FEW_CLASSES;
 pub use self::retention::TASKS_PER_SWEEP;
 use super::command::{Add, Claim, Command, Notice, Open, Reply, Synced};
-use super::constants::EFFORT_PER_STEP;
+use super::constants::{DEFAULT_ARCHIVE_BYTES, EFFORT_PER_STEP};
 use super::keys::{self, Fields, Key, Timer};
 use super::records::{Extension, Header, Session, State, Task};
 use super::store::{Store, Table};
@@ -151,7 +155,8 @@ impl Machine<'_> {
             Command::Complete(end) => self.end_run(end, State::Open),
             Command::Write(write) => self.write(write),
             Command::Cancel(id) => self.cancel(id),
-            Command::Resume(resume) => self.resume(resume),
+            Command::Resume(resume) => self.resume(resume, None),
+            Command::Repair((fence, resume)) => self.resume(resume, Some(*fence)),
             Command::Post(post) => self.post(post),
             Command::Receive(receive) => self.receive(receive),
             Command::Accept(accept) => self.accept(accept),
@@ -173,7 +178,12 @@ impl Machine<'_> {
             Command::OldWrite(()) => self.note_old_write(),
             Command::Record(record) => self.record_checkpoint(record),
             Command::Signal(signal) => self.send_signal(signal),
-            Command::Call(call) => self.call(call),
+            Command::Call(call) => self.call(call, false),
+            Command::CallDetached(call) => self.call(call, true),
+            Command::Reattach(reattach) => self.reattach(reattach),
+            Command::Notify(notify) => self.post_to_mailbox(notify),
+            Command::LimitArchive(limit) => self.limit_archive(*limit),
+            Command::OnDead((kind, follower)) => self.set_on_dead(kind, follower),
             Command::Report(report) => self.report(report),
         }
     }
@@ -207,6 +217,9 @@ impl Machine<'_> {
                 ..Header::default()
             };
             self.put(keys::SETTINGS, open.settings.encode());
+            if !migrating {
+                self.limit_archive(DEFAULT_ARCHIVE_BYTES);
+            }
         }
         let settings = self.record(keys::SETTINGS);
         let migrating = self.header.migrating;

@@ -135,7 +135,7 @@ impl Replay {
                 Event::Failed(place) => replay.failures.last_failure = *place,
                 Event::Logged(line) => replay.lines.learn(*line),
                 Event::SlowBranch(time_ms) => replay.slowest_branch_ms = *time_ms,
-                Event::Suspended(_) => {}
+                Event::Suspended(_) | Event::WentPast(_) | Event::Interrupted(_) | Event::ErrorDetail(_) => {}
             }
         }
         // What came behind a forgotten call may depend on its new outcome, which comes last.
@@ -425,6 +425,12 @@ impl Replay {
     /// Appends an event to the log.
     pub fn log(&mut self, event: Event) {
         self.events.push(event);
+    }
+
+    /// The events of all runs.
+    #[must_use]
+    pub fn events(&self) -> &[Event] {
+        &self.events
     }
 
     /// The events that the engine does not have yet.

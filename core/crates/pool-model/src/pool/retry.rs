@@ -5,6 +5,7 @@
 
 use ponos_model::backoff;
 
+use super::constants::DEFAULT_CRASHES;
 use super::pack::{sparse, variants};
 
 /// What becomes of a job that has been tried often enough.
@@ -37,7 +38,13 @@ pub struct Retry {
 
 impl Default for Retry {
     fn default() -> Self {
-        Self { limit: 5, first: 1_000, longest: 300_000, crashes: 5, used_up: UsedUp::default() }
+        Self {
+            limit: 5,
+            first: 1_000,
+            longest: 300_000,
+            crashes: DEFAULT_CRASHES,
+            used_up: UsedUp::default(),
+        }
     }
 }
 

@@ -232,6 +232,8 @@ pub enum Outcome {
     Wait(u64, Seen),
     /// The task starts afresh.
     Again(Restart),
+    /// It has dealt with a cancel or an expiry.
+    Compensated,
     /// The handler was never called.
     Unstarted,
 }
@@ -261,6 +263,7 @@ impl Task {
             Outcome::Again(restart) => {
                 return End { ending: Ending::Again, failures: 0, value: restart.encode(), ..end };
             }
+            Outcome::Compensated => return End { ending: Ending::Compensated, ..end },
             Outcome::Unstarted => return End { ending: Ending::Unstarted, ..end },
             Outcome::Failed(error) => (error, false),
             Outcome::GiveUp(error) => (error, true),

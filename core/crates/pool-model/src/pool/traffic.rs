@@ -2,6 +2,7 @@
 
 mod durable;
 mod plain;
+mod workflows;
 
 use bytes::Bytes;
 use ponos_model::hash;
@@ -495,7 +496,7 @@ impl Traffic {
 
     fn command(&mut self) -> Command {
         if self.is_durable() && self.one_in(3) {
-            return self.for_checkpoints();
+            return if self.one_in(3) { self.for_workflows() } else { self.for_checkpoints() };
         }
         match self.below(118) {
             0..24 => Command::Add(self.add()),

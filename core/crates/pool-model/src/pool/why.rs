@@ -9,10 +9,11 @@ use smol_str::SmolStr;
 
 use self::runs::{running, stuck, with_holders};
 use super::activity::Notes;
-use super::checkpoint::{Checkpoint, CheckpointKind};
+use super::checkpoint::{Checkpoint, CheckpointKind, awaited_by_timeout};
 use super::keys::letter;
 use super::limit::Limit;
 use super::load::{Holders, Load};
+use super::mailbox::mailbox_of;
 use super::records::{Account, Bounds, Member, Routing, State, Task};
 use super::{NEVER, WorkerId, keys};
 
@@ -67,8 +68,12 @@ pub struct Facts {
     pub blocker: Option<(Task, Why)>,
     /// The checkpoints that it waits for, if it is suspended.
     pub pending: Vec<(SmolStr, Checkpoint)>,
-    /// The checkpoint with whose stored error it has failed.
-    pub failed: Option<SmolStr>,
+    /// What to do in place of a plain retry, if that would not repair it.
+    pub advice: Option<String>,
+    /// Its children that go on although it was given up.
+    pub live_children: Vec<SmolStr>,
+    /// The signals that it has, and that no call of its handler has taken.
+    pub untaken_signals: Vec<SmolStr>,
     /// How it has failed, in one line.
     pub failure: String,
     /// How many messages it has not processed, if it is a resident.
@@ -92,13 +97,7 @@ pub fn why(task: &Task, facts: &Facts) -> Why {
     match head.state {
         State::New | State::Done => Why::new(WaitCause::Nothing, "it is done", ""),
         State::Cancelled => Why::new(WaitCause::Nothing, &facts.failure, ""),
-        State::Dead | State::Parked => {
-            let other = if head.state == State::Dead { "delete" } else { "cancel" };
-            let from = facts.failed.as_ref().map(|name| format!(" from the checkpoint {}", quoted(name)));
-            let remedy =
-                format!("fix the cause and retry the task {id}{}, or {other} it", from.unwrap_or_default());
-            Why::new(WaitCause::GivenUp, &facts.failure, remedy)
-        }
+        State::Dead | State::Parked => given_up(task, facts),
         State::Running => running(task, facts),
         State::Open => {
             let reason =
@@ -142,6 +141,30 @@ pub fn deadlock(task: &Task) -> Why {
     Why::new(WaitCause::Key, "these tasks wait for each other, which is a deadlock", remedy)
 }
 
+fn given_up(task: &Task, facts: &Facts) -> Why {
+    let other = if task.head.state == State::Dead { "delete" } else { "cancel" };
+    let retry = || format!("fix the cause and retry the task {}, or {other} it", quoted(&task.id));
+    let reason = match &facts.live_children[..] {
+        [] => facts.failure.clone(),
+        children => {
+            format!("{}; until you {other} it, its children go on: {}", facts.failure, listed(children))
+        }
+    };
+    Why::new(WaitCause::GivenUp, reason, facts.advice.clone().unwrap_or_else(retry))
+}
+
+/// The first names of a list, for a message.
+#[must_use]
+pub fn listed(names: &[impl AsRef<str>]) -> String {
+    const SHOWN_NAMES: usize = 20;
+    let shown: Vec<_> = names.iter().take(SHOWN_NAMES).map(|name| quoted(name.as_ref())).collect();
+    match names.len() {
+        0 => "none".to_owned(),
+        1..=SHOWN_NAMES => shown.join(", "),
+        count => format!("{} and {} more", shown.join(", "), count - SHOWN_NAMES),
+    }
+}
+
 /// Of several checkpoints it names the one that an operator can do most about.
 fn suspended(task: &Task, facts: &Facts) -> Why {
     use CheckpointKind::{Call, First, Once, Signal, Sleep};
@@ -151,24 +174,37 @@ fn suspended(task: &Task, facts: &Facts) -> Why {
     let Some((name, pending)) = chosen else { return due(task, facts) };
     let (shown, left) = (quoted(name), rounded(pending.due.saturating_sub(facts.now)));
     let limit = if pending.due < NEVER { format!(", for {left} more") } else { String::new() };
+    let awaited = awaited_by_timeout(name).unwrap_or(name);
+    let untaken = match &facts.untaken_signals[..] {
+        [] => String::new(),
+        names => format!("; it has got {}, for which it does not wait", listed(names)),
+    };
     let why = match (pending.kind, &facts.blocker) {
+        _ if let Some(mailbox) = mailbox_of(awaited) => {
+            let reason = format!("it waits for a message in the mailbox {}{limit}{untaken}", quoted(mailbox));
+            Why::new(WaitCause::Signal, reason, format!("notify it, or {cancel}"))
+        }
         (Call, Some(child)) => return behind(WaitCause::Child, "it waits for", child, facts.pending.len()),
         (Call, None) => {
             Why::new(WaitCause::Child, format!("it waits for the task {}", quoted(&pending.child)), cancel)
         }
         (Signal, _) => {
             let remedy = format!("send the signal {shown} to the task {}, or cancel it", quoted(&task.id));
-            Why::new(WaitCause::Signal, format!("it waits for the signal {shown}{limit}"), remedy)
+            Why::new(WaitCause::Signal, format!("it waits for the signal {shown}{limit}{untaken}"), remedy)
         }
         (First, _) => {
             let names: Vec<_> = pending.candidates().iter().take(8).map(|name| quoted(name)).collect();
-            let reason = format!("it waits for the first of {}{limit}", names.join(", "));
+            let reason = format!("it waits for the first of {}{limit}{untaken}", names.join(", "));
             Why::new(WaitCause::Signal, reason, format!("send one of these signals, or {cancel}"))
         }
         (Once, _) => {
             let error = excerpt(String::from_utf8_lossy(&pending.error).lines().next().unwrap_or_default());
             let reason = format!("{shown} is tried again in {left}; its last failure was: {error}");
-            Why::new(WaitCause::Backoff, reason, cancel)
+            Why::new(
+                WaitCause::Backoff,
+                reason,
+                format!("fix the cause; then wait, or retry the task {} now", quoted(&task.id)),
+            )
         }
         (Sleep, _) => Why::new(WaitCause::Sleep, format!("it sleeps at {shown}{limit}"), cancel),
     };

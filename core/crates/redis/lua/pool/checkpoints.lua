@@ -7,21 +7,22 @@ local function new_checkpoint(kind, state, order, began, ended, due, failures, c
   }
 end
 
-local function new_signal(due, value)
+function machine.new_signal(due, value)
   return new_checkpoint(<CheckpointKind.Signal>, <CheckpointState.Done>, 0, now, 0, due, 0, <Cause.Failed>, '', '', '', value)
 end
 
-local function encode(each)
+function machine.encode_checkpoint(each)
   return pack('<Checkpoint>', each.kind, each.state, each.order, each.began, each.ended, each.due, each.failures, each.cause,
     #each.child, each.child, #each.error, each.error, #each.among, each.among)
 end
 
-function machine.stored_reply(each) return '<Reply.Stored>' .. encode(each) .. blob(each.value) end
+function machine.stored_reply(each) return '<Reply.Stored>' .. machine.encode_checkpoint(each) .. blob(each.value) end
 
 function machine.checkpoint(task, title)
   if task.has_parts == 0 then return end
   local parts = parts_of(task)
-  prefetch({ parts .. '<Part.CHECKPOINT>' .. title, parts .. '<Part.STEP>' .. title, parts .. '<Part.SUMMARY>' })
+  prefetch({ parts .. '<Part.CHECKPOINT>' .. title, parts .. '<Part.STEP>' .. title, parts .. '<Part.SUMMARY>',
+    parts .. '<Part.STEP_FAILURE>' })
   local found, value = new_checkpoint(record('<Checkpoint>', get(parts .. '<Part.CHECKPOINT>' .. title))),
     get(parts .. '<Part.STEP>' .. title)
   found = found or value and new_checkpoint(<CheckpointKind.Once>, <CheckpointState.Done>, 0, 0, 0, 0, 0, <Cause.Failed>, '', '', '')
@@ -51,7 +52,7 @@ function machine.put_checkpoint(task, title, new)
   summary.bytes = summary.bytes + #new.value
   summary.keeps = new.keeps or summary.keeps
   put_summary(task, summary)
-  put_part(task, '<Part.CHECKPOINT>' .. title, encode(new))
+  put_part(task, '<Part.CHECKPOINT>' .. title, machine.encode_checkpoint(new))
   if new.state == <CheckpointState.Done> then put_part(task, '<Part.STEP>' .. title, new.value) end
 end
 
@@ -74,22 +75,38 @@ local function may_become(old, new)
     and (new.state ~= <CheckpointState.Pending> or new.failures > old.failures)
 end
 
+function machine.clear_step_failure(task, succeeded)
+  local key = parts_of(task) .. '<Part.STEP_FAILURE>'
+  local retried_step = record('<StepFailure>', task.has_parts == 1 and get(key))
+  if retried_step and (retried_step == '' or not succeeded or succeeded == retried_step) then
+    delete_listed(key)
+    remove('<Key.FAILING>' .. task.id)
+  end
+end
+
 commands[<Command.Record>] = function(command)
   local task, title, new = machine.read_record(command)
   if not task then return '<Reply.Fenced>' end
   local old = machine.checkpoint(task, title)
   if old and not (may_become(old, new) or (new.replaces == 1 and old.kind == new.kind)) then return machine.stored_reply(old) end
   if new.state == <CheckpointState.Pending> and not upgrade(<UPGRADE_DELAY_MS>) then return '<Reply.OldRelease>' end
+  if new.kind == <CheckpointKind.Once> and new.state == <CheckpointState.Done> and new.replaces == 0 then
+    machine.clear_step_failure(task, title)
+  end
   machine.put_recorded(task, title, new)
   return '<Reply.Done>'
 end
 
-function machine.announce(task, title)
+function machine.add_news(task, title)
   local summary = machine.summary(task)
   summary.news = summary.news + 1
   put_part(task, '<Part.NEWS>' .. number(summary.news), title)
   put_summary(task, summary)
   save(task)
+end
+
+function machine.announce(task, title)
+  machine.add_news(task, title)
   if task.state == <State.Waiting> then
     enter(task)
   elseif task.state == <State.Running> then
@@ -97,13 +114,12 @@ function machine.announce(task, title)
   end
 end
 
-commands[<Command.Signal>] = function(command)
-  local token, id, title, value = read('<Signal>', command, <Offset.BEHIND_TAG>)
+function machine.send_signal(token, id, title, value)
   local reply, task = repeated(token), task_by(id)
   if reply or not task then return reply or '<Reply.NotFound>' end
   if ENDED[task.state] or task.spec.routing == <Routing.Resident> then return '<Reply.Conflict>' end
   local old, summary = machine.checkpoint(task, title), machine.summary(task)
-  local new = new_signal(old and old.due or 0, value)
+  local new = machine.new_signal(old and old.due or 0, value)
   if old and (not may_become(old, new) or old.due <= now) then return machine.stored_reply(old) end
   if summary.count + (old and 0 or 1) > <MAX_CHECKPOINTS> or summary.bytes + #value > <MAX_BYTES> then
     return '<Reply.Limited>' .. blob('')
@@ -114,6 +130,8 @@ commands[<Command.Signal>] = function(command)
   machine.announce(task, title)
   return reply
 end
+
+commands[<Command.Signal>] = function(command) return machine.send_signal(read('<Signal>', command, <Offset.BEHIND_TAG>)) end
 
 function machine.suspend_run(task, at, seen)
   local summary, count, news = machine.summary(task), record('<Seen>', seen)
@@ -128,12 +146,16 @@ end
 function machine.begin_again(task, restart)
   local news, body, signals, at = record('<Restart>', restart)
   if news ~= machine.summary(task).news then return machine.requeue(task, 0) end
+  machine.clear_step_failure(task)
+  local lasting = {}
+  for _, part in ipairs({ '<Part.COMPENSATES>', '<Part.DEAD_LETTER>' }) do lasting[part] = get(parts_of(task) .. part) or nil end
   collect(parts_of(task))
   task.order, task.has_parts, task.crashes = stamp(), 0, 0
   put_body(task, body)
+  for part, value in pairs(lasting) do put_part(task, part, value) end
   for _ = 1, signals do
     local title, value, behind = read('<Layout.NAME_AND_BLOB>', restart, at)
-    machine.put_checkpoint(task, title, new_signal(0, value))
+    machine.put_checkpoint(task, title, machine.new_signal(0, value))
     at = behind
   end
   machine.requeue(task, 0)

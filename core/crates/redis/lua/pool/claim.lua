@@ -100,7 +100,9 @@ local function give_way(class, kind, tenant, limits)
 end
 
 local function start(task, worker)
-  if task.deadline > 0 and task.deadline <= now then return finish(task, <State.Dead>, <Cause.Expired>) end
+  if task.deadline > 0 and task.deadline <= now and not machine.ask_to_compensate(task, '<Task.EXPIRED>') then
+    return finish(task, <State.Dead>, <Cause.Expired>)
+  end
   if header.passes > 0 and route(task) ~= task.worker then return make_ready(task, task.at) end
   local time = task.for_key > 0 and blocked(account(key_limit_of(task)))
   if time then

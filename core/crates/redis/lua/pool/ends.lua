@@ -1,8 +1,9 @@
 -- The twin of the model's machine/ends.rs.
 
 function machine.succeed(task, result)
+  local body = machine.body_for_archive(task)
   put('<Key.BODY>' .. task.id, #result > 0 and (task.discards == 0 or task.has_followers == 1) and result)
-  finish(task, <State.Done>, <Cause.Failed>)
+  finish(task, <State.Done>, <Cause.Failed>, body)
 end
 
 function machine.requeue(task, due, waiting)
@@ -54,7 +55,9 @@ function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
   end
   local has_failed = #value > 0 and ending ~= <Ending.Wait> and ending ~= <Ending.Again>
   if has_failed then machine.record_failure(task, value) end
-  if ending == <Ending.Wait> and task.cancelled == 0 then
+  if ending == <Ending.Compensated> then
+    machine.end_compensated(task)
+  elseif ending == <Ending.Wait> and task.cancelled == 0 then
     machine.suspend_run(task, at, value)
   elseif ending == <Ending.Again> and task.cancelled == 0 then
     machine.begin_again(task, value)
@@ -85,6 +88,7 @@ function machine.cancel(id)
     put('<Key.BODY>' .. id, false)
     return is_there and '<Reply.Done>' or '<Reply.NotFound>'
   end
+  if machine.interrupt(task, '<Task.CANCELLED>') then return '<Reply.Done>' end
   if task.state == <State.Running> and not get('<Key.SESSION>' .. task.worker) then
     task.cancelled = 1
     machine.crash(task)
@@ -109,22 +113,35 @@ commands[<Command.Write>] = function(command)
   local id, fence, part, value = read('<Write>', command, <Offset.BEHIND_TAG>)
   local task = claimed(id, fence, <State.Running>)
   if not task then return '<Reply.Fenced>' end
+  if part == '<Part.COMPENSATES>' and task.cancelled == 1 then return '<Reply.Conflict>' end
+  if part == '<Part.STEP_FAILURE>' then
+    insert('<Key.FAILING>' .. id)
+    machine.tally(task.spec.kind, <Tally.failed_total>, 1)
+  end
   put_part(task, part, part == '<Part.LOG>' and machine.append_log(get(parts_of(task) .. '<Part.LOG>'), value) or value)
   save(task)
   if part == '<Part.PROGRESS>' then report(changes, '<Notice.Changed>' .. name(id)) end
   return '<Reply.Done>'
 end
 
-local function can_begin_anew(task)
-  local has_followed = task.pending > 0 or task.cause == <Cause.Predecessor>
-  return not range(parts_of(task) .. '<Part.TRANSIENT>', 1)[1] and not has_followed and task.spec.routing ~= <Routing.Resident>
+function machine.enter_with_all_retries(task)
+  task.failures, task.crashes, task.cause = 0, 0, <Cause.Failed>
+  enter(task)
 end
 
-commands[<Command.Resume>] = function(command)
-  local token, id, body, names, at = read('<Resume>', command, <Offset.BEHIND_TAG>)
+local function can_undo_cancel(task, is_repair)
+  local has_followed = task.pending > 0 or task.cause == <Cause.Predecessor>
+  if has_followed or task.spec.routing == <Routing.Resident> then return false end
+  if is_repair then return machine.summary(task).keeps == 1 end
+  return not range(parts_of(task) .. '<Part.TRANSIENT>', 1)[1]
+end
+
+local function resume(command, from, fence)
+  local token, id, body, names, at = read('<Resume>', command, from)
   local reply, task = repeated(token), task_by(id)
   if reply or not task then return reply or '<Reply.NotFound>' end
-  if task.state == <State.Cancelled> and not can_begin_anew(task) then return '<Reply.Conflict>' end
+  if fence and fence ~= task.fence then return '<Reply.Conflict>' end
+  if task.state == <State.Cancelled> and not can_undo_cancel(task, fence) then return '<Reply.Conflict>' end
   if task.state == <State.Dead> or task.state == <State.Cancelled> then
     local holder = machine.name_holder(task.spec)
     if (holder and holder ~= id) or machine.is_outdated(task) then return '<Reply.Conflict>' end
@@ -142,8 +159,14 @@ commands[<Command.Resume>] = function(command)
   end
   if #body > 0 then put_body(task, body) end
   if task.deadline <= now then task.deadline = 0 end
-  task.failures, task.crashes, task.cause = 0, 0, <Cause.Failed>
   watch_deadline(task)
-  enter(task)
+  machine.enter_with_all_retries(task)
   return reply
+end
+
+commands[<Command.Resume>] = function(command) return resume(command, <Offset.BEHIND_TAG>) end
+
+commands[<Command.Repair>] = function(command)
+  local fence, behind = read('<Layout.U64>', command, <Offset.BEHIND_TAG>)
+  return resume(command, behind, fence)
 end

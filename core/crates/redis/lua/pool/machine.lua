@@ -22,6 +22,7 @@ commands[<Command.Open>] = function(command)
     local migrating = byte(command, <Offset.BEHIND_TAG>)
     load_header(pack('<Header>', <BASE_FORMAT>, migrating, migrating, 0, <NEVER>, 0, 0, 0, 0, 0, '<Encoded.NO_WORKER>', 0, 0, ''))
     put('<Key.SETTINGS>', sub(command, <Offset.SETTINGS_IN_OPEN>))
+    if migrating == 0 then machine.limit_archive(<DEFAULT_ARCHIVE_BYTES>) end
   end
   local slots, lease, codec = record('<Settings>', get('<Key.SETTINGS>'))
   return slots and '<Reply.Opened>' .. pack('<Open>', header.migrating, slots, lease, #codec, codec) or '<Encoded.DAMAGED_REPLY>'
@@ -56,7 +57,7 @@ end
 
 local function is_readable() return header.format == <BASE_FORMAT> or header.format == <FORMAT> end
 
-prefetch({ '<Key.HEADER>', '<Key.EXTENSION>', '<History.KEY>', '<History.COPY>' })
+prefetch({ '<Key.HEADER>', '<Key.EXTENSION>', '<Key.ARCHIVE>', '<Key.DEAD_CURSOR>', '<History.KEY>', '<History.COPY>' })
 local stored, replies = get('<Key.HEADER>'), {}
 load_header(stored)
 do

@@ -57,6 +57,10 @@ local lazy_modules = {
   --#lazy pool/schedules.lua
   --#lazy pool/operator.lua
   --#lazy pool/import.lua
+  --#lazy pool/archive.lua
+  --#lazy pool/compensation.lua
+  --#lazy pool/dead_letters.lua
+  --#lazy pool/mailbox.lua
 }
 
 -- A function that is missing is in a module that has not run yet. The index has that module's position as one byte

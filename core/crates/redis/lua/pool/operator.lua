@@ -21,8 +21,10 @@ commands[<Command.Delete>] = function(command)
   local id, state = read('<Arguments.Delete>', command, <Offset.BEHIND_TAG>)
   local task = task_by(id)
   if not task then return '<Reply.NotFound>' end
-  if task.state ~= state or (state == <State.Running> and task.cancelled == 0) or is_shadow(task) then return '<Reply.Conflict>' end
+  local is_uncancelled_run = state == <State.Running> and task.cancelled == 0
+  if task.state ~= state or (is_uncancelled_run and not machine.cancel_signal(task)) or is_shadow(task) then return '<Reply.Conflict>' end
   if state == <State.Running> then machine.cast_shadow(task) end
+  if is_uncancelled_run then machine.signal(task) end
   if not ENDED[state] then finish(task, <State.Cancelled>, <Cause.Failed>) end
   return machine.remove_task(task) and '<Reply.Done>' or '<Reply.Existing>' .. name(id)
 end

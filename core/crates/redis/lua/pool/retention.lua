@@ -185,6 +185,7 @@ commands[<Command.Retain>] = function(command)
 end
 
 commands[<Command.Sweep>] = function(command)
+  if not machine.follow_dead_letters() then return '<Reply.Swept>' .. pack('<Swept>', 0, 0) end
   local own, dead = decode_retention(sub(command, <Offset.BEHIND_TAG>)), header.dead
   local is_counted = sweep_by_count(own)
   local expiry = sweep_by_age(own)

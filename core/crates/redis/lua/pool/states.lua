@@ -41,6 +41,7 @@ local function set_state(task, state, at, worker)
     header.dead = max(0, header.dead - 1)
   elseif ENDED[before] then
     header.done = max(0, header.done - 1)
+    machine.unarchive(task)
   end
   machine.count(task, before, state)
   task.state, task.at, task.worker = state, at, worker or '<Encoded.NO_WORKER>'
@@ -153,16 +154,21 @@ local function collect(prefix)
   if #parts == <PAGE_ENTRIES> then set_timer(now, '<Timer.Garbage>' .. prefix) end
 end
 
-local function finish(task, state, cause)
+local function finish(task, state, cause, body)
   if task.deadline > 0 then remove('<Key.TIMERS>' .. number(task.deadline) .. '<Timer.Deadline>' .. task.id, '<Key.TIMERS>') end
   task.cause = cause
   set_state(task, state, stamp(), state == <State.Done> and task.worker)
   if state == <State.Done> and task.holds_key == 1 and task.has_followers == 1 then machine.settle(task, false) end
   release_key(task)
   if task.spec.routing == <Routing.Resident> then delete_listed(resident_of(task.spec)) end
+  if task.has_parts == 1 then machine.clear_step_failure(task) end
   if state == <State.Dead> then
     report(synced.given_up, name(task.id))
-  elseif task.has_parts == 1 then
+    machine.note_death()
+  else
+    machine.archive(task, body or '')
+  end
+  if state ~= <State.Dead> and task.has_parts == 1 then
     local _, _, _, keeps = record('<Summary>', get(parts_of(task) .. '<Part.SUMMARY>'))
     collect(parts_of(task) .. (keeps == 1 and '<Part.CHILD>' or '<Part.TRANSIENT>'))
   end
@@ -173,7 +179,7 @@ end
 local function activate(task, due, waiting)
   local is_new = waiting == <State.Delayed> and task.starts == 0
   if task.deadline > 0 and task.deadline <= (is_new and now or max(due, now)) then
-    finish(task, <State.Dead>, <Cause.Expired>)
+    if machine.ask_to_compensate(task, '<Task.EXPIRED>') then enter(task) else finish(task, <State.Dead>, <Cause.Expired>) end
   elseif due <= now then
     enter(task)
   else

@@ -13,13 +13,22 @@ function machine.reroute()
   if header.passes > 0 then set_timer(now, '<Timer.Reroute>') end
 end
 
+local function expire(id)
+  local task = task_by(id)
+  if not task or task.deadline == 0 or task.deadline > now then return end
+  if task.state == <State.Parked> or ENDED[task.state] or machine.interrupt(task, '<Task.EXPIRED>') then return end
+  if not RUNS[task.state] then finish(task, <State.Dead>, <Cause.Expired>) end
+end
+
 local function fire(timer, subject)
   if timer == '<Timer.Deadline>' then
-    local task = task_by(subject)
-    local waits = task and (WAITS[task.state] or task.state == <State.Waiting>) and task.state ~= <State.Parked>
-    if waits and task.deadline > 0 and task.deadline <= now then
-      finish(task, <State.Dead>, <Cause.Expired>)
-    end
+    expire(subject)
+  elseif timer == '<Timer.Archive>' then
+    machine.trim_archive()
+    return <PAGE_ENTRIES>
+  elseif timer == '<Timer.DeadLetters>' then
+    machine.follow_dead_letters()
+    return <PAGE_ENTRIES>
   elseif timer == '<Timer.Followers>' then
     local task = task_by(subject)
     if task and ENDED[task.state] and not machine.settle(task, false) then return set_timer(now, timer .. subject) or <PAGE_ENTRIES> end

@@ -74,7 +74,7 @@ impl Journal {
         self.note_usage(&name, bytes);
     }
 
-    fn kind_of(&self, name: &str) -> Option<CheckpointKind> {
+    pub(super) fn kind_of(&self, name: &str) -> Option<CheckpointKind> {
         self.get(name).map(|stored| stored.checkpoint.kind)
     }
 
@@ -152,10 +152,9 @@ impl Journal {
         self.delivered.background_signal.as_ref()
     }
 
-    /// A child that was started and has not ended.
-    #[must_use]
-    pub fn unfinished_child(&self) -> Option<&SmolStr> {
-        self.watched.iter().find(|name| self.kind_of(name) == Some(CheckpointKind::Call))
+    /// The children that were started and have not ended.
+    pub fn unfinished_children(&self) -> impl Iterator<Item = &SmolStr> {
+        self.watched.iter().filter(|name| self.kind_of(name) == Some(CheckpointKind::Call))
     }
 }
 

@@ -11,8 +11,10 @@ macro_rules! letters {
 
 letters! {
     ALIAS = b'A';
+    ARCHIVED = b'J';
     ASSIGNMENT = b'a';
     BODY = b'b';
+    FAILING = b'E';
     FOLLOWERS = b'f';
     GROUP_LANE = b'g';
     HEAD = b'j';
@@ -23,6 +25,7 @@ letters! {
     KIND_ROUTES = b'k';
     MERGED = b'm';
     MERGED_ID = b'D';
+    ON_DEAD = b'U';
     OWN_ID = b'N';
     PARTS = b'q';
     PAUSE = b'!';

@@ -7,7 +7,8 @@ use bytes::Bytes;
 
 use super::super::NEVER;
 use super::super::checkpoint::{
-    Checkpoint, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Restart, Seen, Stored, Summary,
+    Checkpoint, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Restart, Seen, StepFailure,
+    Stored, Summary,
 };
 use super::super::command::{End, Record, Signal};
 use super::super::keys::{self, Fields, part};
@@ -77,12 +78,28 @@ impl Machine<'_> {
         if new.is_pending() && !self.upgrade(UPGRADE_DELAY_MS) {
             return Reply::OldRelease(());
         }
+        if new.kind == CheckpointKind::Once && new.state == CheckpointState::Done && !record.replaces {
+            self.clear_step_failure(&task, Some(&record.name));
+        }
         self.put_recorded(&mut task, record, record.new.clone());
         DONE
     }
 
+    /// Forgets the last failure of a step, because the task has ended or this step has succeeded.
+    pub(super) fn clear_step_failure(&mut self, task: &Task, succeeded: Option<&str>) {
+        if !task.head.has_parts {
+            return;
+        }
+        let key = keys::parts(task).then(part::STEP_FAILURE);
+        let Some(StepFailure { retried_step, .. }) = self.record(&key) else { return };
+        if retried_step.is_empty() || succeeded.is_none_or(|step| step == retried_step) {
+            self.delete_listed(&key);
+            self.store.remove(&keys::failing(&*task.id));
+        }
+    }
+
     /// `due` is that of the wait for it.
-    fn new_signal(&self, due: u64) -> Checkpoint {
+    pub(super) fn new_signal(&self, due: u64) -> Checkpoint {
         let state = CheckpointState::Done;
         Checkpoint { kind: CheckpointKind::Signal, state, began: self.now, due, ..Checkpoint::default() }
     }
@@ -114,12 +131,17 @@ impl Machine<'_> {
         reply
     }
 
+    /// Logs that a checkpoint was changed from outside, and saves its task.
+    pub(super) fn add_news(&mut self, task: &mut Task, name: &[u8]) {
+        self.change_summary(task, |summary| summary.news += 1);
+        let news = part::NEWS.to_vec().number(self.summary(task).news);
+        self.put_part(task, news, Bytes::copy_from_slice(name));
+        self.save(task);
+    }
+
     /// Wakes a task whose checkpoint has got its outcome from outside, or has its run look at that.
     pub(super) fn announce(&mut self, mut task: Task, name: &[u8]) {
-        self.change_summary(&mut task, |summary| summary.news += 1);
-        let news = part::NEWS.to_vec().number(self.summary(&task).news);
-        self.put_part(&mut task, news, Bytes::copy_from_slice(name));
-        self.save(&task);
+        self.add_news(&mut task, name);
         match task.head.state {
             State::Waiting => self.enter(task),
             State::Running => self.signal_worker(task.head.worker, &news_of(&task.id)),
@@ -148,12 +170,20 @@ impl Machine<'_> {
         let restart =
             Restart::decode(restart.clone()).filter(|restart| restart.news == self.summary(&task).news);
         let Some(Restart { body, signals, .. }) = restart else { return self.requeue(task, 0) };
+        self.clear_step_failure(&task, None);
+        let lasting = [part::COMPENSATES, part::DEAD_LETTER]
+            .map(|name| (name, self.get(&keys::parts(&task).then(name))));
         // Parts and links to children belong to the order, so a new one drops them.
         self.collect(&keys::parts(&task));
         task.head.order = self.stamp();
         task.head.has_parts = false;
         task.head.crashes = 0;
         self.put_body(&mut task, &body);
+        for (name, value) in lasting {
+            if let Some(value) = value {
+                self.put_part(&mut task, name, value);
+            }
+        }
         for (name, value) in signals {
             self.put_checkpoint(&mut task, name.as_bytes(), Stored { checkpoint: self.new_signal(0), value });
         }

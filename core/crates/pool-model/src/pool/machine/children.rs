@@ -6,7 +6,7 @@
 use bytes::Bytes;
 
 use super::super::checkpoint::{Checkpoint, CheckpointState, Stored};
-use super::super::command::Call;
+use super::super::command::{Call, Reattach};
 use super::super::constants::PAGE_ENTRIES;
 use super::super::keys::{self, Fields, Timer, part};
 use super::super::records::{State, Task};
@@ -18,7 +18,7 @@ use super::{CONFLICT, DONE, FENCED, Machine, NOT_FOUND, Reply, UPGRADE_DELAY_MS}
 pub(super) const PARENT: u64 = NEVER;
 
 impl Machine<'_> {
-    pub(super) fn call(&mut self, Call { record, add }: &Call) -> Reply {
+    pub(super) fn call(&mut self, Call { record, add }: &Call, is_detached: bool) -> Reply {
         let Some(parent) = self.claimed(&record.claim, State::Running) else { return FENCED };
         let name = record.name.as_bytes();
         if let Some(stored) = self.checkpoint(&parent, name) {
@@ -28,30 +28,82 @@ impl Machine<'_> {
             return Reply::OldRelease(());
         }
         let (id, is_own) = match self.add(add, true) {
-            Reply::Done(()) => (record.new.checkpoint.child.clone(), true),
+            Reply::Done(()) => (record.new.checkpoint.child.clone(), !is_detached),
             Reply::Existing(id) if id == parent.id => return CONFLICT,
             Reply::Existing(id) => (id, false),
             refusal => return refusal,
         };
         // To add the child may have changed the parent.
-        let Some((mut parent, mut child)) = self.task(&*parent.id).zip(self.task(&*id)) else {
+        let Some((mut parent, child)) = self.task(&*parent.id).zip(self.task(&*id)) else {
             return NOT_FOUND;
         };
         let pending = Checkpoint { child: id, ..record.new.checkpoint.clone() };
-        let new = if child.head.state.has_ended() {
-            self.outcome_of(&child, pending)
-        } else {
-            let link = keys::parents(&child.id).number(parent.head.order);
-            self.store.insert(link.name(&*parent.id).then(name));
-            child.head.has_followers = true;
-            self.save(&child);
-            if is_own {
-                self.put_part(&mut parent, part::CHILD.to_vec().then(name), subject_of(&child));
-            }
-            Stored { checkpoint: pending, value: Bytes::new() }
-        };
+        let new = self.attach(&mut parent, name, child, pending, is_own);
         self.put_recorded(&mut parent, record, new);
         self.checkpoint(&parent, name).map_or(DONE, Reply::Stored)
+    }
+
+    /// Has a child tell a parent of its end, unless it has ended. Returns the checkpoint, which the caller stores.
+    fn attach(
+        &mut self,
+        parent: &mut Task,
+        name: &[u8],
+        mut child: Task,
+        pending: Checkpoint,
+        is_own: bool,
+    ) -> Stored {
+        if child.head.state.has_ended() {
+            return self.outcome_of(&child, pending);
+        }
+        let link = keys::parents(&child.id).number(parent.head.order);
+        self.store.insert(link.name(&*parent.id).then(name));
+        child.head.has_followers = true;
+        self.save(&child);
+        if is_own {
+            self.put_part(parent, part::CHILD.to_vec().then(name), subject_of(&child));
+        }
+        Stored { checkpoint: pending, value: Bytes::new() }
+    }
+
+    pub(super) fn reattach(&mut self, Reattach { parent: claim, name, is_own }: &Reattach) -> Reply {
+        let name = name.as_bytes();
+        let Some(mut parent) = self.task(&*claim.id) else { return NOT_FOUND };
+        if parent.head.fence != claim.fence
+            || parent.head.state == State::Running
+            || !self.has_checkpoints(&parent)
+        {
+            return CONFLICT;
+        }
+        let Some(Stored { checkpoint: old, .. }) = self.checkpoint(&parent, name) else { return NOT_FOUND };
+        let Some(child) = self.task(&*old.child) else { return NOT_FOUND };
+        if old.state == CheckpointState::Done {
+            return DONE;
+        }
+        // A replay recognises an outcome by this time, and must not expect the old one.
+        let began = if old.is_pending() { old.began } else { old.began + 1 };
+        let pending = Checkpoint {
+            kind: old.kind,
+            order: old.order,
+            began,
+            due: old.due,
+            child: old.child,
+            ..Checkpoint::default()
+        };
+        self.put_part(&mut parent, part::CHECKPOINT.to_vec().then(name), pending.encode());
+        let new = self.attach(&mut parent, name, child, pending, *is_own);
+        let is_pending = new.checkpoint.is_pending();
+        self.put_checkpoint(&mut parent, name, new);
+        if is_pending {
+            self.add_news(&mut parent, name)
+        } else {
+            self.announce(parent, name)
+        }
+        DONE
+    }
+
+    /// False if they are deleted, or being deleted.
+    fn has_checkpoints(&self, task: &Task) -> bool {
+        !is_finished(task) || self.summary(task).keeps
     }
 
     fn outcome_of(&self, child: &Task, pending: Checkpoint) -> Stored {
@@ -70,12 +122,11 @@ impl Machine<'_> {
         Stored { checkpoint, value: Bytes::new() }
     }
 
-    /// The parent in a link, with the name and the checkpoint at which it still waits for this child.
+    /// The parent in a link, with the name and the checkpoint that is pending for this child.
     fn waiting_parent(&self, child: &Task, order: u64, link: &[u8]) -> Option<(Task, Bytes, Checkpoint)> {
         let mut name = Bytes::copy_from_slice(link);
         let parent = self.task(&*TaskId::read(&mut name)?).filter(|parent| parent.head.order == order)?;
-        // A dead letter can be resumed, so it still waits.
-        if matches!(parent.head.state, State::Done | State::Cancelled) {
+        if !self.has_checkpoints(&parent) {
             return None;
         }
         let checkpoint = self.checkpoint(&parent, &name)?.checkpoint;
@@ -86,7 +137,11 @@ impl Machine<'_> {
     pub(super) fn tell_parent(&mut self, child: &Task, order: u64, link: &[u8]) {
         let Some((mut parent, name, pending)) = self.waiting_parent(child, order, link) else { return };
         self.delete_listed(&keys::parts(&parent).then(part::CHILD).then(&name));
-        let outcome = self.outcome_of(child, pending);
+        let mut outcome = self.outcome_of(child, pending);
+        // No handler will read it, and the archive has not counted it.
+        if parent.head.state == State::Done {
+            outcome.value = Bytes::new();
+        }
         self.put_checkpoint(&mut parent, &name, outcome);
         self.announce(parent, &name);
     }
@@ -103,10 +158,14 @@ impl Machine<'_> {
         }
         for entry in &links {
             let (order, link) = keys::split(&prefix, entry);
-            if let Some((mut parent, name, _)) = self.waiting_parent(&child, order, link) {
-                return self.put_part(&mut parent, part::CHILD.to_vec().then(name), subject_of(&child));
+            match self.waiting_parent(&child, order, link) {
+                Some((mut parent, name, _)) if !is_finished(&parent) => {
+                    return self.put_part(&mut parent, part::CHILD.to_vec().then(name), subject_of(&child));
+                }
+                // Its checkpoint will show how the child has ended.
+                Some(_) if links.len() < PAGE_ENTRIES => {}
+                _ => self.store.remove(entry),
             }
-            self.store.remove(entry);
         }
         if links.len() == PAGE_ENTRIES {
             self.set_timer(self.now, Timer::Orphan, subject_of(&child));
@@ -114,6 +173,11 @@ impl Machine<'_> {
             self.cancel(&child.id);
         }
     }
+}
+
+/// A dead letter is meant to be resumed, so it still waits for its children.
+const fn is_finished(parent: &Task) -> bool {
+    matches!(parent.head.state, State::Done | State::Cancelled)
 }
 
 /// How a parent, and the timer of an orphan, name a child: by its order and its id.

@@ -4,6 +4,7 @@
 //! are compared one by one; more are [merged](super::merge).
 
 use super::super::WorkerId;
+use super::super::checkpoint::EXPIRED;
 use super::super::command::{Claimed, Sync};
 use super::super::constants::MAX_CLAIMED_BYTES;
 use super::super::keys::{self, Class, Fields, Key, RESIDENT};
@@ -178,7 +179,7 @@ impl Machine<'_> {
     fn start(&mut self, mut task: Task, worker: WorkerId) -> Option<usize> {
         let rank = task.head.at;
         let blocking = keys::key_limit_of(&task).and_then(|limit| Some((self.blocked(&limit)?, limit)));
-        if (1..=self.now).contains(&task.head.deadline) {
+        if (1..=self.now).contains(&task.head.deadline) && !self.ask_to_compensate(&mut task, EXPIRED) {
             self.end(task, State::Dead, Cause::Expired);
         } else if self.header.passes > 0 && self.route(&task) != task.head.worker {
             self.make_ready(&mut task, rank);

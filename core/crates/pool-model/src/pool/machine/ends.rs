@@ -1,6 +1,7 @@
 //! Completion, cancellation and resumption of tasks.
 
 use super::super::attempts::{self, Failure};
+use super::super::checkpoint::CANCELLED;
 use super::super::command::{End, Ending, Resume, Write};
 use super::super::constants::HEALTHY_RESIDENT_MS;
 use super::super::keys::{self, Fields, part};
@@ -31,6 +32,7 @@ impl Machine<'_> {
             self.record_failure(&mut task, Some(&end.value));
         }
         match end.ending {
+            Ending::Compensated => self.end_compensated(task),
             Ending::Wait if !task.head.cancelled => self.suspend_run(task, end),
             Ending::Again if !task.head.cancelled => self.begin_again(task, &end.value),
             Ending::Requeue if !has_failed => self.requeue_in(task, end.at, State::Delayed),
@@ -70,8 +72,9 @@ impl Machine<'_> {
 
     pub(super) fn succeed(&mut self, task: Task, result: &bytes::Bytes) {
         let is_kept = !result.is_empty() && (!task.head.discards || task.head.has_followers);
+        let body = self.body_for_archive(&task);
         self.store.set(super::Table::Records, &keys::body(&*task.id), is_kept.then(|| result.clone()));
-        self.end(task, State::Done, Cause::Failed);
+        self.end_with_body(task, State::Done, Cause::Failed, body);
     }
 
     /// Takes a task from its worker. It runs again from `due` on, unless nobody wants that.
@@ -108,6 +111,14 @@ impl Machine<'_> {
 
     pub(super) fn write(&mut self, write: &Write) -> Reply {
         let Some(mut task) = self.claimed(&write.claim, State::Running) else { return FENCED };
+        // The cancel has come first, so the handler must not begin anything that it would have to undo.
+        if write.part == part::COMPENSATES && task.head.cancelled {
+            return CONFLICT;
+        }
+        if write.part == part::STEP_FAILURE {
+            self.store.insert(keys::failing(&*task.id));
+            self.tally(&task, |tally| tally.failed_total += 1);
+        }
         let value = match write.part == part::LOG {
             true => log::append(self.get(&keys::parts(&task).then(part::LOG)), &write.value),
             false => write.value.clone(),
@@ -127,6 +138,9 @@ impl Machine<'_> {
             [keys::head(id), keys::body(id)].iter().for_each(|key| self.delete(key));
             return if exists { DONE } else { NOT_FOUND };
         };
+        if self.interrupt(&task, CANCELLED) {
+            return DONE;
+        }
         match task.head.state {
             // Only a sync takes the claims of a dead worker back, and the pool may have no other worker.
             State::Running if self.session(task.head.worker).is_none() => {
@@ -157,16 +171,18 @@ impl Machine<'_> {
         self.notify(Notice::Wake(worker));
     }
 
-    pub(super) fn resume(&mut self, resume: &Resume) -> Reply {
+    /// `fence` is that of a repair, whose caller has read the checkpoints.
+    pub(super) fn resume(&mut self, resume: &Resume, fence: Option<u64>) -> Reply {
         if let Some(reply) = self.repeated(&resume.token) {
             return reply;
         }
         let Some(mut task) = self.task(&*resume.id) else { return NOT_FOUND };
         match task.head.state {
+            _ if fence.is_some_and(|fence| fence != task.head.fence) => return CONFLICT,
             State::Parked => {}
             _ if task.is_between_runs() => {}
             State::Waiting if !resume.forget.is_empty() || !resume.body.is_empty() => {}
-            State::Cancelled if !self.can_begin_anew(&task) => return CONFLICT,
+            State::Cancelled if !self.can_undo_cancel(&task, fence.is_some()) => return CONFLICT,
             State::Dead | State::Cancelled => {
                 let is_taken = self.name_holder(&task).is_some_and(|holder| holder != task.id);
                 if is_taken || self.is_outdated(&task) {
@@ -190,18 +206,28 @@ impl Machine<'_> {
         if task.head.deadline <= self.now {
             task.head.deadline = 0;
         }
-        (task.head.failures, task.head.crashes, task.head.cause) = (0, 0, Cause::Failed);
         self.watch_deadline(&task);
-        self.enter(task);
+        self.enter_with_all_retries(task);
         reply
     }
 
-    /// A cancelled task has lost its messages and what its predecessors gave it. Checkpoints that it keeps, or that are still being
-    /// deleted, would be mixed with those of the next run.
-    fn can_begin_anew(&self, task: &Task) -> bool {
-        let is_collected = self.page(&keys::parts(task).then(part::TRANSIENT), 1).is_empty();
+    pub(super) fn enter_with_all_retries(&mut self, mut task: Task) {
+        task.head.failures = 0;
+        task.head.crashes = 0;
+        task.head.cause = Cause::Failed;
+        self.enter(task);
+    }
+
+    /// A cancelled task has lost its messages and what its predecessors gave it. A repair needs all of its checkpoints, and a
+    /// new beginning needs them all deleted.
+    fn can_undo_cancel(&self, task: &Task, is_repair: bool) -> bool {
+        let are_checkpoints_right = if is_repair {
+            self.summary(task).keeps
+        } else {
+            self.page(&keys::parts(task).then(part::TRANSIENT), 1).is_empty()
+        };
         let has_followed = task.head.pending > 0 || task.head.cause == Cause::Predecessor;
-        is_collected && !has_followed && !task.is_resident()
+        are_checkpoints_right && !has_followed && !task.is_resident()
     }
 }
 

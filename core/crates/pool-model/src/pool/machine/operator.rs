@@ -42,11 +42,16 @@ impl Machine<'_> {
 
     pub(super) fn delete_task(&mut self, id: &str, state: State) -> Reply {
         let Some(task) = self.task(id) else { return NOT_FOUND };
-        if task.head.state != state || (state == State::Running && !task.head.cancelled) || is_shadow(id) {
+        let is_wanted = || !task.head.cancelled && self.cancel_signal(&task).is_none();
+        if task.head.state != state || (state == State::Running && is_wanted()) || is_shadow(id) {
             return CONFLICT;
         }
         if state == State::Running {
             self.cast_shadow(&task);
+            // A handler that compensates has not been told to stop yet.
+            if !task.head.cancelled {
+                self.signal(&task);
+            }
         }
         if !state.has_ended() {
             self.end(task, State::Cancelled, Cause::Failed);

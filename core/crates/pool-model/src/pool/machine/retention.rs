@@ -40,6 +40,10 @@ impl Machine<'_> {
 
     /// `own` is the retention of the worker that sweeps. It says when to look, not what to delete.
     pub(super) fn sweep(&mut self, own: &Retention) -> Reply {
+        // A dead letter gets its task before it is dropped.
+        if !self.follow_dead_letters() {
+            return Reply::Swept(Swept::default());
+        }
         let dead = self.header.dead;
         let is_counted = self.sweep_by_count(own);
         let expiry = self.sweep_by_age(own);

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 
+use super::super::checkpoint::EXPIRED;
 use super::super::constants::PAGE_ENTRIES;
 use super::super::keys::{self, Class, Fields, Timer, part};
 use super::super::oldest::rank_offset;
@@ -35,7 +36,10 @@ impl Machine<'_> {
             State::Ready => {
                 self.shrink_queue(&Class::key_of(task), &task.spec.tenant, task.head.at, task.id.as_bytes());
             }
-            State::Done | State::Cancelled => self.header.done = self.header.done.saturating_sub(1),
+            State::Done | State::Cancelled => {
+                self.header.done = self.header.done.saturating_sub(1);
+                self.unarchive(task);
+            }
             State::Dead => self.header.dead = self.header.dead.saturating_sub(1),
             _ => {}
         }
@@ -112,7 +116,11 @@ impl Machine<'_> {
         // A retry after the deadline will not happen, so it does not keep its caller and its key waiting.
         let start = if is_new { self.now } else { due.max(self.now) };
         if (1..=start).contains(&task.head.deadline) {
-            self.end(task, State::Dead, Cause::Expired);
+            if self.ask_to_compensate(&mut task, EXPIRED) {
+                self.enter(task);
+            } else {
+                self.end(task, State::Dead, Cause::Expired);
+            }
         } else if due <= self.now {
             self.enter(task);
         } else {
@@ -195,7 +203,12 @@ impl Machine<'_> {
     }
 
     /// Ends a task in a final state.
-    pub(super) fn end(&mut self, mut task: Task, state: State, cause: Cause) {
+    pub(super) fn end(&mut self, task: Task, state: State, cause: Cause) {
+        self.end_with_body(task, state, cause, Bytes::new());
+    }
+
+    /// `body` is the one that the result of the task has replaced.
+    pub(super) fn end_with_body(&mut self, mut task: Task, state: State, cause: Cause, body: Bytes) {
         if task.head.deadline > 0 {
             self.store.remove(&keys::timer(task.head.deadline, Timer::Deadline, &*task.id));
         }
@@ -211,9 +224,14 @@ impl Machine<'_> {
         if task.is_resident() {
             self.delete_listed(&keys::of_tenant(keys::RESIDENTS, &task.spec.key, &task.spec.tenant));
         }
+        self.clear_step_failure(&task, None);
         if state == State::Dead {
             self.synced.given_up.push(task.id.clone());
-        } else if task.head.has_parts {
+            self.note_death();
+        } else {
+            self.archive(&task, body);
+        }
+        if state != State::Dead && task.head.has_parts {
             let needless = if self.summary(&task).keeps { part::CHILD } else { part::TRANSIENT };
             self.collect(&keys::parts(&task).then(needless));
         }

@@ -3,6 +3,7 @@
 use bytes::Bytes;
 
 use super::super::NEVER;
+use super::super::checkpoint::EXPIRED;
 use super::super::constants::{CHORE_TIMEOUT_MS, PAGE_ENTRIES};
 use super::super::keys::{self, Fields, Timer};
 use super::super::records::{Cause, Holder, State, Task};
@@ -49,16 +50,9 @@ impl Machine<'_> {
     fn fire(&mut self, timer: Timer, subject: &[u8]) -> usize {
         let now = self.now;
         match timer {
-            Timer::Deadline => {
-                let is_late = |task: &Task| (1..=now).contains(&task.head.deadline);
-                let waits = |task: &Task| match task.head.state {
-                    State::Parked => false,
-                    state => state.waits() || state == State::Waiting,
-                };
-                if let Some(task) = self.task(subject).filter(is_late).filter(waits) {
-                    self.end(task, State::Dead, Cause::Expired);
-                }
-            }
+            Timer::Deadline => self.expire(subject),
+            Timer::Archive => self.trim_archive(),
+            Timer::DeadLetters => _ = self.follow_dead_letters(),
             Timer::Followers => {
                 let task = self.task(subject).filter(|task| task.head.state.has_ended());
                 if task.is_some_and(|mut task| !self.settle(&mut task, false)) {
@@ -79,10 +73,30 @@ impl Machine<'_> {
             Timer::Reroute => self.reroute(),
             Timer::Worker => self.reclaim(keys::split(b"", subject).0, subject.get(8) == Some(&1)),
         }
-        if matches!(timer, Timer::Garbage | Timer::Regroup | Timer::Reroute | Timer::Worker) {
+        if matches!(
+            timer,
+            Timer::Archive
+                | Timer::DeadLetters
+                | Timer::Garbage
+                | Timer::Regroup
+                | Timer::Reroute
+                | Timer::Worker
+        ) {
             PAGE_ENTRIES
         } else {
             1
+        }
+    }
+
+    fn expire(&mut self, id: &[u8]) {
+        let is_late = |task: &Task| (1..=self.now).contains(&task.head.deadline);
+        let Some(task) = self.task(id).filter(is_late) else { return };
+        let state = task.head.state;
+        if state == State::Parked || state.has_ended() || self.interrupt(&task, EXPIRED) {
+            return;
+        }
+        if !state.runs() {
+            self.end(task, State::Dead, Cause::Expired);
         }
     }
 

@@ -7,6 +7,7 @@ use bytes::Bytes;
 use smol_str::{SmolStr, format_smolstr};
 
 use crate::pool::TaskId;
+use crate::pool::checkpoint::CANCEL_SIGNAL;
 use crate::pool::wire::{codes, structs, tagged};
 
 /// How a call has ended for the handler.
@@ -21,9 +22,11 @@ pub enum CallEnd {
     TimedOut,
     /// The handler has cancelled it: it lost a race, or a time-out of the language fired.
     Abandoned,
+    /// With the error by which a task that compensates learns of its cancel.
+    Interrupted,
 }
 
-codes!(CallEnd { Outcome, Error, TimedOut, Abandoned });
+codes!(CallEnd { Outcome, Error, TimedOut, Abandoned, Interrupted });
 
 structs! {
     /// The end of one call.
@@ -56,6 +59,16 @@ structs! {
         pub is_beside_function: bool,
     }
 
+    /// The handler has got a stored error, and has then begun another step.
+    pub struct WentPast {
+        /// The checkpoint with the error.
+        pub name: SmolStr,
+        /// When that began.
+        pub checkpoint_began: u64,
+        /// The other step.
+        pub step: SmolStr,
+    }
+
     /// What a run has written, for a worker that has cached the earlier checkpoints.
     pub struct RunWrites {
         /// The number of its start.
@@ -84,6 +97,20 @@ tagged! {
         Logged((u64, bool)) = 7,
         /// A branch has begun a call beside others, this many milliseconds after the start of its run.
         SlowBranch(u64) = 8,
+        /// A retry must not undo this error.
+        WentPast(WentPast) = 9,
+        /// The cancel of this time ends the calls with these names.
+        Interrupted((u64, Vec<SmolStr>)) = 10,
+        /// What a language needs to make the stored error of this function again.
+        ErrorDetail((SmolStr, Bytes)) = 11,
+    }
+}
+
+impl CallEnd {
+    /// Whether a function has failed.
+    #[must_use]
+    pub const fn is_failure(self) -> bool {
+        matches!(self, Self::Error | Self::TimedOut)
     }
 }
 
@@ -93,6 +120,7 @@ impl Delivery {
     pub fn checkpoint_name(&self) -> SmolStr {
         match self.end {
             CallEnd::Outcome => self.name.clone(),
+            CallEnd::Interrupted => CANCEL_SIGNAL.into(),
             _ => format_smolstr!("{} (caught)", self.name),
         }
     }

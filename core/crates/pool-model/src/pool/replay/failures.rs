@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use bytes::Bytes;
 use smol_str::SmolStr;
 
 use super::Replay;
@@ -42,7 +43,7 @@ impl Failures {
     pub(super) fn note(&mut self, Delivery { name, number, end, .. }: &Delivery) {
         if *end == CallEnd::Outcome {
             self.outcomes.insert(name.clone());
-        } else {
+        } else if *end != CallEnd::Interrupted {
             self.errors.push(CallError { name: name.clone(), number: *number, end: *end });
         }
     }
@@ -63,6 +64,30 @@ impl Replay {
     pub fn has_delivered(&self, name: &str) -> bool {
         let mut recorded = self.recorded.get(name).into_iter().flatten();
         self.failures.outcomes.contains(name) || recorded.any(|delivery| delivery.end == CallEnd::Outcome)
+    }
+
+    /// Whether the handler has got the error of a function that has not succeeded since.
+    #[must_use]
+    pub fn has_failed_function(&self) -> bool {
+        let Failures { errors, outcomes, .. } = &self.failures;
+        errors.iter().any(|error| error.end.is_failure() && !outcomes.contains(&error.name))
+    }
+
+    /// Whether the handler fails with the error of a function, or has made no call after one.
+    #[must_use]
+    pub fn ends_with_failed_function(&self) -> bool {
+        let Failures { errors, passed, blamed, .. } = &self.failures;
+        let mut failed = errors.iter().enumerate().filter(|(_, error)| error.end.is_failure());
+        failed.any(|(position, error)| position >= *passed || blamed.contains(&error.name))
+    }
+
+    /// What a language needs to make the stored error of this function again.
+    #[must_use]
+    pub fn error_detail(&self, name: &str) -> Option<Bytes> {
+        self.events.iter().rev().find_map(|event| match event {
+            Event::ErrorDetail((failed, detail)) if failed == name => Some(detail.clone()),
+            _ => None,
+        })
     }
 
     /// Whether this run has got further than each failed attempt. New names alone are no progress: they may be random.

@@ -2,12 +2,14 @@
 
 use super::Value;
 use super::fields::{field, lengths_only, range, undecoded};
+use crate::pool::archive::{Archive, Archived};
 use crate::pool::attempts::Failure;
-use crate::pool::checkpoint::{Checkpoint, Restart, Seen, Summary};
+use crate::pool::checkpoint::{Checkpoint, Restart, Seen, StepFailure, Summary};
 use crate::pool::command::{
     Accept, Add, Claim, Claimed, Command, Declare, End, Import, Leave, Open, Post, Receive, Record, Report,
     Resume, Row, Signal, Swept, Sync, Synced, Tick, Write,
 };
+use crate::pool::origin::{DeadLetter, OnDead, Origin};
 use crate::pool::records::{
     Account, AgeCursor, Bounds, Extension, Head, Header, Holder, Inbox, Line, Member, Merged, Queue,
     Retention, Schedule, Seat, Served, Session, Settings, Share, Spec,
@@ -22,7 +24,7 @@ const LETTER: &str = "c1";
 const RAW: &str = "c0";
 
 /// A box has no layout, and that of a tuple would read the id of a worker as a number, which loses bits in Lua.
-const UNSUPPORTED_ARGUMENTS: &[&str] = &["Call", "Join", "Pass"];
+const UNSUPPORTED_ARGUMENTS: &[&str] = &["Call", "CallDetached", "Join", "Pass"];
 
 macro_rules! records {
     ($($record:ident)*) => { [$((stringify!($record).to_owned(), $record::layout()),)*] };
@@ -32,6 +34,7 @@ pub(super) fn all() -> Vec<(String, Value)> {
     let mut layouts = Vec::from(records! {
         Account AgeCursor Bounds Checkpoint Extension Failure Head Header Holder Inbox Line Member Merged Queue Retention
         Restart Schedule Seat Seen Served Session Settings Share Spec Summary Tally
+        Archive Archived DeadLetter OnDead Origin StepFailure
         Accept Add Claim Declare End Leave Open Post Receive Record Report Resume Row Signal Swept Sync Synced Tick Write
     });
     let arguments = Command::fields().into_iter().filter(|(name, _)| !UNSUPPORTED_ARGUMENTS.contains(name));
@@ -75,6 +78,8 @@ const VALUES: &[(&str, &[&str])] = &[
 
 /// The keys and entries that `keys.rs` builds, and pieces of them.
 const KEYS: &[(&str, &[&str])] = &[
+    ("ARCHIVED_KEY", &[LETTER, U64]),
+    ("ARCHIVE_ENTRY", &[LETTER, BYTE, U64, U64]),
     ("CLASS", &[NAME, BYTE, NAME, U32]),
     ("CLASS_END_AND_TURN", &[BYTE, NAME, U32, U64]),
     ("ENTRY", &[RAW, U64, RAW]),

@@ -6,10 +6,11 @@ use super::Value;
 use crate::pool::checkpoint::{self, CheckpointKind, CheckpointState};
 use crate::pool::command::{Command, Ending, Notice, OnTaken, Reply};
 use crate::pool::keys::{self, Timer, letter, merged, part};
+use crate::pool::origin::{self, Relation};
 use crate::pool::records::{self, Cause, Hold, InBatch, KeyLimit, Routing, State};
 use crate::pool::store::{self, Table};
 use crate::pool::wire::Wire;
-use crate::pool::{self, constants, format2, history, log, machine, task};
+use crate::pool::{self, constants, format2, history, log, machine, mailbox, task};
 
 /// Pairs of a constant's name and its value.
 macro_rules! by_name {
@@ -42,9 +43,16 @@ const BYTE_STRINGS: &[Group<&[u8]>] = &[
     ("Key", by_name!(keys: FIRST HOLDERS_SUFFIX RESIDENTS ROUTED SCHEDULES SETTINGS SUSPENDED TIMERS)),
     ("Part", by_name!(part: CHECKPOINT CHILD DECLINED ERROR FAILURES INBOX INPUT KEPT LOG MESSAGE PLACE)),
     ("Part", by_name!(part: NEWS PROGRESS SHARED_INPUT STEP SUMMARY TRANSIENT)),
+    ("Key", by_name!(keys: ARCHIVE DEAD_CURSOR)),
+    ("Part", by_name!(part: CLOSED COMPENSATES DEAD_LETTER MAILBOX STEP_FAILURE)),
     (
         "Task",
         &[
+            ("CANCELLED", checkpoint::CANCELLED.as_bytes()),
+            ("CANCEL_SIGNAL", checkpoint::CANCEL_SIGNAL.as_bytes()),
+            ("EXPIRED", checkpoint::EXPIRED.as_bytes()),
+            ("MESSAGE_INFIX", mailbox::MESSAGE_INFIX.as_bytes()),
+            ("DEAD_LETTER_INFIX", origin::DEAD_LETTER_INFIX.as_bytes()),
             ("DEFAULT_GROUP", task::DEFAULT_GROUP.as_bytes()),
             ("LAST_OF_BATCH", task::LAST_OF_BATCH.as_bytes()),
         ],
@@ -74,7 +82,7 @@ const PUBLIC_NUMBERS: &[(&str, u64)] = &[
 
 pub(super) fn all() -> Vec<(String, Value)> {
     let enums = enums! {
-        Cause CheckpointKind CheckpointState Command Ending Hold InBatch KeyLimit Notice OnTaken Reply Routing State Table Timer
+        Cause CheckpointKind CheckpointState Command Ending Hold InBatch KeyLimit Notice OnTaken Relation Reply Routing State Table Timer
     };
     let mut names = Vec::new();
     for (group, members) in enums.iter().chain(SINGLE_BYTES) {

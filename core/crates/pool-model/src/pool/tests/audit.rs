@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::super::archive::{Archive, Archived};
 use super::super::checkpoint::Checkpoint;
 use super::super::keys::{self, Class, Fields, Key, RESIDENT, limits_of, part};
 use super::super::records::{Account, Bounds, Header, Line, Queue, Session, State, Task};
@@ -63,10 +64,29 @@ fn check_children(pool: &Traffic, parent: &Task) {
     }
 }
 
+/// The archive has just the bytes that it counts, each of a task that is there.
+fn check_archive(pool: &Traffic, tasks: &[Task]) {
+    let stored: Archive = pool.record(keys::ARCHIVE).unwrap_or_default();
+    let mut counted = Archive { limit: stored.limit, ..Archive::default() };
+    let mut entries = 0;
+    for task in tasks.iter().filter(|task| task.head.state.has_ended()) {
+        if let Some(archived) = pool.record::<Archived>(&keys::archived(task.head.at)) {
+            *counted.shelf_bytes(archived.is_workflow) += archived.size;
+            entries += 1;
+        }
+    }
+    assert_eq!(stored, counted);
+    assert_eq!(pool.entries(&[keys::letter::ARCHIVED]).len(), entries);
+    let is_trimming =
+        pool.entries(keys::TIMERS).iter().any(|timer| timer.ends_with(&[keys::Timer::Archive as u8]));
+    assert!(is_trimming || stored.plain_bytes.max(stored.workflow_bytes) <= stored.shelf_limit());
+}
+
 /// Checks that the index, the accounts, the queues and the lines agree with the tasks.
 pub(super) fn check(pool: &Traffic) {
     let (tasks, header) = (tasks(pool), pool.record::<Header>(keys::HEADER).unwrap_or_default());
     check_tallies(pool, &tasks);
+    check_archive(pool, &tasks);
     tasks.iter().for_each(|task| check_children(pool, task));
     let mut entries: Vec<Key> = tasks.iter().map(keys::entry).collect();
     entries.sort();

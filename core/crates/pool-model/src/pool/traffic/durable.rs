@@ -18,7 +18,7 @@ impl Traffic {
     }
 
     /// Few names, so that commands meet. One is also written as release 0.2.0 does it.
-    fn checkpoint_name(&mut self) -> SmolStr {
+    pub(super) fn checkpoint_name(&mut self) -> SmolStr {
         self.pick(&["one", "a", "b", "c"]).into()
     }
 
@@ -83,7 +83,8 @@ impl Traffic {
                     child,
                     ..Checkpoint::default()
                 });
-                Command::Call(Box::new(Call { record, add }))
+                let call = Box::new(Call { record, add });
+                if self.one_in(5) { Command::CallDetached(call) } else { Command::Call(call) }
             }
             8..10 => {
                 let (token, id) = (self.token(), self.id_in(b"wwwuurdpxo"));

@@ -22,6 +22,9 @@ impl Traffic {
         {
             return vec![Self::lift(&limit)];
         }
+        if self.one_in(40) {
+            return vec![self.archive_limit()];
+        }
         // This ends merged classes, under which the fast path is not used.
         if self.record::<Extension>(keys::EXTENSION).is_some_and(|it| it.epoch > 0) && self.one_in(3) {
             return vec![Command::OldWrite(())];

@@ -1,6 +1,38 @@
 -- The fast path of a sync: it ends plain tasks that have succeeded, and claims the next ones.
 
-local function plan_ends(command, at, count, worker)
+-- See archive.lua. `records` has the bodies behind the heads, and the tasks have ended at the last stamps.
+local function plan_archive(archive, records, count)
+  local limit, bytes, workflow_bytes = read('<Archive>', archive)
+  local shelf_limit = floor(limit / 2)
+  if max(bytes, workflow_bytes) > shelf_limit then return end
+  local oldest
+  local dropped = 0
+  for index = 1, count do
+    local body = records[count + index] or ''
+    local size = <ARCHIVED_TASK_BYTES> + #body
+    local ended = header.stamp - count + index
+    if size <= shelf_limit then
+      set(pack('<Layout.ARCHIVED_KEY>', '<Key.ARCHIVED>', ended), pack('<Archived>', 0, size, #body, body))
+      insert(pack('<Layout.ARCHIVE_ENTRY>', '<Key.ARCHIVED>', 0, ended, size))
+      bytes = bytes + size
+    end
+    for _ = 1, <PAGE_ENTRIES> do
+      if bytes <= shelf_limit then break end
+      oldest = oldest or stored_range('<Key.ARCHIVED><Encoded.FALSE>', count + <SPARE_ARCHIVE_ENTRIES>)
+      dropped = dropped + 1
+      if not oldest[dropped] then return end
+      local _, _, old_stamp, old_size = read('<Layout.ARCHIVE_ENTRY>', oldest[dropped])
+      removes[#removes + 1] = oldest[dropped]
+      deletes[#deletes + 1] = pack('<Layout.ARCHIVED_KEY>', '<Key.ARCHIVED>', old_stamp)
+      bytes = max(0, bytes - old_size)
+    end
+    if bytes > shelf_limit then return end
+  end
+  set('<Key.ARCHIVE>', pack('<Archive>', limit, bytes, workflow_bytes))
+  return true
+end
+
+local function plan_ends(command, at, count, worker, archive)
   local ids, keys, starts = {}, {}, {}
   for index = 1, count do
     local id, _, ending, _, _, lingers, size, behind = read('<Layout.END_BEFORE_VALUE>', command, at)
@@ -8,6 +40,8 @@ local function plan_ends(command, at, count, worker)
     if ending < <Ending.Done> or ending > <Ending.Discard> or lingers == 1 or byte(id) == <Task.SHADOW_MARK> then return end
     ids[index], keys[index], starts[index], at = id, '<Key.HEAD>' .. id, at + <Size.U16> + #id, behind + size
   end
+  local has_archive = archive and read('<Archive>', archive) > 0
+  for index = 1, has_archive and count or 0 do keys[count + index] = '<Key.BODY>' .. ids[index] end
   local heads, prefix = call('HMGET', RECORDS, unpack(keys)), '<State.Running>' .. worker
   for index = 1, count do
     local id, head = ids[index], heads[index]
@@ -35,7 +69,7 @@ local function plan_ends(command, at, count, worker)
     shape.ended = shape.ended + 1
   end
   header.done = header.done + count
-  return true
+  return not has_archive or plan_archive(archive, heads, count)
 end
 
 -- The ready queues that the worker serves, in the order of their classes. With many, a sync could run out of effort.
@@ -153,12 +187,13 @@ function plan()
   local worker, serial, confirmed, _, _, recovers, free, suspects, _, running, weight, _, ends, at =
     read('<Sync>', command, <Offset.BEHIND_TAG>)
   local stored = not ARGV[4] and recovers == 0
-    and call('HMGET', RECORDS, '<Key.HEADER>', '<Key.EXTENSION>', '<History.KEY>', '<History.COPY>', '<Key.SESSION>' .. worker)
+    and call('HMGET', RECORDS, '<Key.HEADER>', '<Key.EXTENSION>', '<History.KEY>', '<History.COPY>', '<Key.SESSION>' .. worker,
+      '<Key.ARCHIVE>')
   if not stored or not load_header(unpack(stored)) or header.due <= now then return end
   local last, draining, last_suspects, group, idle = read('<Session>', stored[5])
   if last < confirmed or serial <= last or draining == 1 or stored_range('<Key.SIGNALS>' .. worker, '1')[1] then return end
   local queues = served_queues(worker, group)
-  if not queues or (ends > 0 and not plan_ends(command, at, ends, worker)) then return end
+  if not queues or (ends > 0 and not plan_ends(command, at, ends, worker, stored[6])) then return end
   local ids, fences, more = choose_tasks(queues, free)
   local out = plan_starts(ids, fences, worker)
   if not out then return end

@@ -1,0 +1,123 @@
+//! Workflows: mailboxes, compensation, the policy of a step, dead letters, and running a task again.
+
+use std::time::Duration;
+
+use ponos::Result;
+use ponos::pool::ResumePlan;
+
+use super::pool::backoff;
+use super::{Job, KindOptions, Pool, ResumeOptions, SignalOptions, Task, TaskInfo, TaskOptions};
+use crate::args::Value;
+use crate::error_detail;
+
+/// # Writes
+impl Job {
+    /// Waits for the next message in the mailbox of this name, and returns it; nothing if the `timeout` is over first. Meanwhile the task is
+    /// suspended, as in `sleep`.
+    ///
+    /// *Errors*: as `sleep`. *Consistency*: all runs get the same messages and time-outs. *Cost*: a checkpoint, and another for a `timeout`.
+    #[cfg_attr(apigen, from_handler, lookup, suspends)]
+    pub async fn next_message(self, name: String, options: SignalOptions) -> Result<Option<Value>> {
+        self.0.job()?.next_message(&name, options.timeout).await
+    }
+}
+
+/// # Reads
+impl Job {
+    /// Returns the dead letter for which `on_dead` has added this task, as it was at its death.
+    ///
+    /// *Errors*: `Invalid` for any other task; `Fenced` if this run is over. *Cost*: two round trips.
+    pub async fn dead_letter(self) -> Result<TaskInfo> {
+        self.0.job()?.dead_letter().await.map(|(task, info)| TaskInfo::new(&task, info))
+    }
+}
+
+/// # Local
+impl Job {
+    /// Answers the last message of this mailbox, if its sender has asked. Otherwise it does nothing.
+    ///
+    /// *Errors*: `Invalid` above `max_value`, and before the first message of that mailbox.
+    pub fn answer_to(&self, name: String, answer: Value) -> Result<()> {
+        self.0.job()?.answer_to(&name, answer)
+    }
+
+    /// Why a task that `compensates` ends, once a call has failed for that reason: "cancelled" or "expired". Otherwise it is empty.
+    pub fn cancel_cause(&self) -> Result<String> {
+        Ok(self.0.job()?.cancel_cause().unwrap_or_default().to_owned())
+    }
+
+    /// Gives the function of this name the pauses of these options, in place of those of its task.
+    #[doc(hidden)]
+    pub fn set_backoff(&self, name: String, options: KindOptions) -> Result<()> {
+        self.0.job()?.set_backoff(&name, backoff(options.retry_after, options.retry_after_max)?);
+        Ok(())
+    }
+
+    /// The JSON of the error with which this function has failed for good; empty if there is none.
+    #[doc(hidden)]
+    pub fn stored_error(&self, name: String) -> Result<String> {
+        let detail = self.0.job()?.stored_error_detail(&name);
+        Ok(detail.map(|detail| error_detail::decode(&detail).1.to_owned()).unwrap_or_default())
+    }
+}
+
+/// # Writes
+impl Task {
+    /// Sends a message to the mailbox of this name. Its handler gets all messages of a mailbox in order, each once: see `next_message`.
+    ///
+    /// *Errors*: `Conflict` if the task has ended; `Limited` above the limits of checkpoints; `NotFound`, `Closed`, `Timeout`, `Unavailable`.
+    /// *Consistency*: when this returns, the message is stored with the task. *Cost*: one round trip.
+    #[cfg_attr(apigen, adds_work)]
+    pub async fn notify(self, name: String, value: Value) -> Result<()> {
+        self.0.notify(&name, value).await
+    }
+
+    /// Sends a request to the mailbox of this name, and waits for the answer, at most for the time `within`.
+    ///
+    /// *Errors*: as `notify`; `NotFound` also if it gives no answer; `Timeout` if no answer came in time: the task may still process the
+    /// request then. *Cost*: as `notify`, and the time of the handler.
+    #[cfg_attr(apigen, from_handler)]
+    pub async fn ask(self, name: String, value: Value, within: Duration) -> Result<Value> {
+        self.0.ask(&name, value, within).await
+    }
+
+    /// Adds a new task with the kind, payload, tenant, key, priority, retries and headers of this one, and returns its id.
+    /// All its steps run again, with new tokens.
+    ///
+    /// *Errors*: `Conflict` if this one has not ended, is a resident, or has followed other tasks; `NotFound` if its record is not kept;
+    /// `Limited`, `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips.
+    #[cfg_attr(apigen, adds_work)]
+    pub async fn run_again(self) -> Result<String> {
+        self.0.run_again().await.map(|task| task.id())
+    }
+}
+
+/// # Reads
+impl Task {
+    /// Says what `resume` would run again with these options, and changes nothing.
+    ///
+    /// *Errors*: as `resume`. *Cost*: about five round trips, and as many for each parent.
+    pub async fn plan_resume(self, options: ResumeOptions) -> Result<ResumePlan> {
+        self.0.plan_resume(options.core()).await
+    }
+}
+
+/// # Writes
+impl Pool {
+    /// Sends a message to the mailbox `name` of the task with this `task_id`, and adds that task in the same step if it does not exist.
+    /// One that is done or cancelled is replaced.
+    ///
+    /// *Errors*: `Invalid` without a `task_id`, or with `unique` or `after`; `Conflict` if the task is a dead letter; those of `enqueue`.
+    /// *Consistency*: a task that ends without this message begins again with it. *Cost*: one round trip; four to replace a task.
+    #[cfg_attr(apigen, adds_work)]
+    pub async fn enqueue_and_notify(
+        self,
+        kind: String,
+        payload: Value,
+        name: String,
+        message: Value,
+        options: TaskOptions,
+    ) -> Result<Task> {
+        self.0.enqueue_and_notify(&kind, payload, &name, message, options.core()?).await.map(Task)
+    }
+}

@@ -1,0 +1,212 @@
+//! `ponos retry`. Before it repeats an effect, it says which, and asks.
+
+use std::collections::BTreeSet;
+
+use ponos::pool::{CheckpointKind, CheckpointState, ResumeOptions, Task, TaskState};
+use ponos::{Bytes, ErrorKind, Pool};
+use ponos_macros::boxed;
+
+use super::change::{Change, Tally};
+use crate::context::Context;
+use crate::failure::{Failure, Outcome};
+use crate::pool::action::Action;
+use crate::pool::lookup;
+use crate::terminal;
+use crate::terminal::table::counted;
+use crate::view::payload;
+
+const TASKS_PER_PAGE: usize = 250;
+
+/// How many tasks, and how many steps of each, a question names.
+const NAMES_SHOWN: usize = 20;
+
+#[derive(clap::Args)]
+#[command(after_help = "Example:\n  ponos retry mails --kind send --error timeout --dry-run")]
+pub(crate) struct Retry {
+    /// Replace the payload of the one task; "-" reads it from standard input
+    #[arg(long, value_name = "PAYLOAD")]
+    with_payload: Option<String>,
+    /// Forget this checkpoint, so that its call is made again; can be repeated
+    #[arg(long, value_name = "CHECKPOINT")]
+    forget: Vec<String>,
+    /// Forget this checkpoint and all later ones
+    #[arg(long, value_name = "CHECKPOINT")]
+    from: Option<String>,
+    /// Forget all checkpoints
+    #[arg(long)]
+    forget_all: bool,
+    /// Add a new task with the same input, also for one that is done
+    #[arg(long, conflicts_with_all = ["with_payload", "forget", "from", "forget_all"])]
+    as_new: bool,
+    #[command(flatten)]
+    change: Change,
+}
+
+/// What a retry would do a second time.
+struct Repeat {
+    text: String,
+    /// Whether the flags ask for just this. Then a script need not confirm it.
+    is_meant: bool,
+}
+
+fn steps_again(names: &[String]) -> String {
+    let shown: Vec<_> = names.iter().take(NAMES_SHOWN).map(|name| format!("{name:?}")).collect();
+    let rest = if names.len() > NAMES_SHOWN { ", …" } else { "" };
+    format!("it repeats {} ({}{rest})", counted(names.len() as u64, "finished step"), shown.join(", "))
+}
+
+impl Retry {
+    fn options(&self) -> ResumeOptions {
+        let mut options = ResumeOptions::default();
+        options.forget.clone_from(&self.forget);
+        options.forget_from.clone_from(&self.from);
+        options.keep = self.forget_all.then(Vec::new);
+        options
+    }
+
+    #[boxed]
+    pub(super) async fn run(self, context: &Context) -> Outcome {
+        if self.with_payload.is_some() && self.change.ids.len() != 1 {
+            return Err(Failure::usage("--with-payload needs the id of one task"));
+        }
+        let states = self.change.filter.step(None).states;
+        let has_workflows =
+            states.iter().any(|state| matches!(state, TaskState::Cancelled | TaskState::Waiting));
+        if self.change.ids.is_empty()
+            && !self.as_new
+            && !has_workflows
+            && self.options() == ResumeOptions::default()
+        {
+            return self.change.run(context, Action::Retry).await;
+        }
+        self.change.check_has_subject(Action::Retry)?;
+        let pool = context.pool(&self.change.pool).await?;
+        let payload = self.payload(&pool).await?;
+        let tasks =
+            if self.change.ids.is_empty() { self.found(&pool).await? } else { self.named(&pool).await? };
+        let mut tally = Tally::default();
+        tally.matched = tasks.len() as u64;
+        self.change.check_count(&tally)?;
+        if self.confirm(&tasks).await? {
+            for task in &tasks {
+                tally.changed += u64::from(self.retry(task, payload.clone(), tasks.len() > 1).await?);
+            }
+        }
+        self.change.report(context, Action::Retry, &tally)
+    }
+
+    async fn payload(&self, pool: &Pool) -> Outcome<Option<Bytes>> {
+        let Some(typed) = &self.with_payload else { return Ok(None) };
+        let codec = pool.info().await?.codec;
+        Ok(Some(payload::checked(&codec, terminal::payload(&codec, typed)?)?))
+    }
+
+    /// All are looked up first, so that a wrong id changes nothing.
+    async fn named(&self, pool: &Pool) -> Outcome<Vec<Task>> {
+        let mut tasks = Vec::new();
+        for id in &self.change.ids {
+            let task = lookup::task(pool, id).await?;
+            if !self.as_new && task.info().await?.state != TaskState::Waiting {
+                Action::Retry.check(&task).await?;
+            }
+            tasks.push(task);
+        }
+        Ok(tasks)
+    }
+
+    /// The tasks of the filter, oldest first.
+    async fn found(&self, pool: &Pool) -> Outcome<Vec<Task>> {
+        let mut filter = self.change.filter.step(None);
+        if filter.states.is_empty() {
+            filter.states = vec![TaskState::Parked, TaskState::Dead];
+        }
+        let mut tasks = Vec::new();
+        loop {
+            let page = pool.find(&filter, TASKS_PER_PAGE).await?;
+            tasks.extend(page.tasks.into_iter().rev());
+            filter.cursor = page.cursor;
+            if filter.cursor.is_none() {
+                break;
+            }
+        }
+        // A parent retries its children, or starts new ones.
+        let ids: BTreeSet<String> = tasks.iter().map(|(task, _)| task.id()).collect();
+        tasks.retain(|(_, info)| info.parent.as_ref().is_none_or(|parent| !ids.contains(parent)));
+        tasks.sort_by_key(|(_, info)| info.enqueued);
+        Ok(tasks.into_iter().map(|(task, _)| task).collect())
+    }
+
+    /// Returns whether to make the change.
+    async fn confirm(&self, tasks: &[Task]) -> Outcome<bool> {
+        let confirm = &self.change.confirm;
+        let mut repeats = Vec::new();
+        for task in tasks {
+            repeats.extend(self.repeat_of(task).await?.map(|repeat| (task.id(), repeat)));
+        }
+        for (id, repeat) in repeats.iter().take(NAMES_SHOWN) {
+            terminal::note(&format!("the task {id:?}: {}", repeat.text));
+        }
+        let is_by_filter = self.change.ids.is_empty() && !tasks.is_empty();
+        if !is_by_filter && repeats.iter().all(|(_, repeat)| repeat.is_meant && !terminal::confirm::can_ask())
+        {
+            return Ok(!confirm.dry_run);
+        }
+        let effects = match repeats.len() {
+            0 => String::new(),
+            count => format!(", and may repeat effects of {count}"),
+        };
+        confirm.ask(&format!("retry {}{effects}", counted(tasks.len() as u64, "task")))
+    }
+
+    async fn repeat_of(&self, task: &Task) -> Outcome<Option<Repeat>> {
+        let mut checkpoints = task.checkpoints().await?;
+        if self.as_new {
+            checkpoints.retain(|it| {
+                it.state == CheckpointState::Done
+                    && matches!(it.kind, CheckpointKind::Once | CheckpointKind::Call)
+            });
+            let names: Vec<_> = checkpoints.into_iter().map(|step| step.name).collect();
+            let text = if names.is_empty() {
+                "it repeats all that it has done".to_owned()
+            } else {
+                steps_again(&names)
+            };
+            return Ok(Some(Repeat { text, is_meant: false }));
+        }
+        let plan = match task.plan_resume(self.options()).await {
+            // The retry itself is refused too, and reports that.
+            Err(error) if error.kind() == ErrorKind::Conflict => return Ok(None),
+            plan => plan?,
+        };
+        if let Some(text) = plan.risk {
+            return Ok(Some(Repeat { text, is_meant: false }));
+        }
+        // Who retries from a failed step wants to repair that, and may not know of the parallel ones behind it.
+        let is_repair = checkpoints
+            .iter()
+            .any(|it| self.from.as_ref() == Some(&it.name) && it.state == CheckpointState::Failed);
+        Ok((!plan.repeated.is_empty())
+            .then(|| Repeat { text: steps_again(&plan.repeated), is_meant: !is_repair }))
+    }
+
+    /// Returns whether it has changed the task.
+    async fn retry(&self, task: &Task, payload: Option<Bytes>, is_one_of_many: bool) -> Outcome<bool> {
+        let outcome = if self.as_new {
+            task.run_again()
+                .await
+                .map(|new| terminal::note(&format!("the task {:?} runs again as {:?}", task.id(), new.id())))
+        } else {
+            task.resume_with(payload, self.options()).await
+        };
+        match outcome {
+            // The retry of its parent or its child may have taken it along.
+            Err(error)
+                if is_one_of_many && matches!(error.kind(), ErrorKind::Conflict | ErrorKind::NotFound) =>
+            {
+                terminal::note(&format!("the task {:?}: {}", task.id(), error.message()));
+                Ok(false)
+            }
+            outcome => Ok(outcome.map(|()| true)?),
+        }
+    }
+}

@@ -1,0 +1,166 @@
+//! The failures in a pool: of tasks, of steps and of children. Kinds that fail for one cause are one problem.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ponos::pool::{
+    CheckpointState, ErrorGroup, KindInfo, PoolInfo, ResumeOptions, Task, TaskFilter, TaskState,
+};
+use ponos::{Pool, Result};
+use ponos_macros::boxed;
+use serde_json::json;
+
+use super::{Problem, Severity};
+use crate::pool::lookup::if_there;
+use crate::terminal::table::counted;
+use crate::view;
+
+/// How many tasks are searched for the example of an error.
+const SEARCHED_TASKS: usize = 2_000;
+
+/// Of how many causes of failing steps a task is examined, the most frequent first.
+const EXAMINED_CAUSES: usize = 20;
+
+/// One task of a kind in a state.
+#[derive(Default)]
+struct Example {
+    task: Option<Task>,
+    /// Its error, as the end of a sentence.
+    clause: String,
+}
+
+#[boxed]
+pub(super) async fn problems(pool: &Pool, info: &PoolInfo) -> Result<Vec<Problem>> {
+    let mut problems = failing_steps(pool, info).await?;
+    for kind in &info.kinds {
+        problems.extend(failing_attempts(pool, kind).await?);
+    }
+    for state in [TaskState::Parked, TaskState::Dead] {
+        problems.extend(given_up(pool, info, state).await?);
+    }
+    if info.on_dead_backlog > 0 {
+        let reason = format!("on_dead is behind by {}", counted(info.on_dead_backlog, "dead letter"));
+        problems.push(Problem::new(
+            Severity::Warning,
+            "no_worker",
+            reason,
+            "start a worker of release 0.4.0 or later",
+        ));
+    }
+    Ok(problems)
+}
+
+/// Nothing if only few of its recent attempts and steps have failed.
+const fn severity(kind: &KindInfo) -> Option<Severity> {
+    let KindInfo { recent_failures: failures, recent_runs: runs, .. } = *kind;
+    if failures < 3 || failures * 5 <= runs {
+        return None;
+    }
+    Some(if failures * 2 > runs { Severity::Critical } else { Severity::Warning })
+}
+
+async fn failing_attempts(pool: &Pool, kind: &KindInfo) -> Result<Option<Problem>> {
+    let KindInfo { recent_failures: failures, recent_runs: runs, retrying, .. } = *kind;
+    let Some(severity) = severity(kind).filter(|_| retrying > 0) else { return Ok(None) };
+    let Example { clause, .. } = example(pool, kind, TaskState::Retrying).await?;
+    let reason = format!(
+        "{failures} of the last {runs} attempts have failed, and {retrying} wait for a retry{clause}"
+    );
+    let remedy = "fix the cause; pause the kind meanwhile, so that its retries are not used up";
+    Ok(Some(
+        Problem::new(severity, "failing", reason, remedy)
+            .about(json!({ "kind": kind.kind, "state": "retrying" })),
+    ))
+}
+
+async fn failing_steps(pool: &Pool, info: &PoolInfo) -> Result<Vec<Problem>> {
+    let mut filter = TaskFilter::default();
+    filter.states = vec![TaskState::Waiting, TaskState::Running, TaskState::Queued, TaskState::Delayed];
+    let mut by_cause = BTreeMap::<String, Vec<ErrorGroup>>::new();
+    for group in pool.error_groups(&filter).await? {
+        if by_cause.len() < EXAMINED_CAUSES || by_cause.contains_key(&group.error_pattern) {
+            by_cause.entry(group.error_pattern.clone()).or_default().push(group);
+        }
+    }
+    let mut problems = Vec::new();
+    for (cause, groups) in by_cause {
+        let kinds: BTreeSet<&str> = groups.iter().map(|group| &*group.kind).collect();
+        let task = pool.task(&groups[0].latest_task)?;
+        let checkpoints = if_there(task.checkpoints().await)?.unwrap_or_default();
+        // Workers report their failures only every few seconds, and forget them during a long pause.
+        let fails_again =
+            checkpoints.iter().any(|step| step.state == CheckpointState::Pending && step.failures > 1);
+        let reported =
+            info.kinds.iter().filter(|kind| kinds.contains(&*kind.kind)).filter_map(severity).min();
+        let Some(severity) = reported.or_else(|| fails_again.then_some(Severity::Warning)) else { continue };
+        let tasks = counted(groups.iter().map(|group| group.tasks).sum(), "task");
+        let reason = format!("a step fails in {tasks}{}: {cause}", of_kinds(&kinds));
+        let remedy = "fix the cause, and they go on by themselves; pause their kinds meanwhile, so that their retries are not used up";
+        let problem = Problem::new(severity, "failing", reason, remedy).about(json!({ "task": task.id() }));
+        problems.push(about_only_kind(problem, &kinds));
+    }
+    Ok(problems)
+}
+
+async fn given_up(pool: &Pool, info: &PoolInfo, state: TaskState) -> Result<Vec<Problem>> {
+    let count = |kind: &KindInfo| if state == TaskState::Parked { kind.parked } else { kind.dead };
+    let mut by_cause = BTreeMap::<_, Vec<(&KindInfo, Example)>>::new();
+    for kind in info.kinds.iter().filter(|kind| count(kind) > 0) {
+        let example = example(pool, kind, state).await?;
+        let likeness = match &example.task {
+            Some(task) => (cause_of(pool, task).await?, advice_against_retry(task).await?),
+            None => (kind.kind.clone(), None),
+        };
+        by_cause.entry(likeness).or_default().push((kind, example));
+    }
+    let (severity, effect) = match state {
+        TaskState::Parked => (Severity::Critical, ", and a parked task stops the later ones of its key"),
+        _ => (Severity::Warning, ""),
+    };
+    let mut problems = Vec::new();
+    for ((_, advice), alike) in by_cause {
+        let kinds = alike.iter().map(|(kind, _)| &*kind.kind).collect();
+        let tasks =
+            counted(alike.iter().map(|(kind, _)| count(kind)).sum(), &format!("{} task", state.as_str()));
+        // A parent's error has that of its child in it.
+        let clause = alike.iter().map(|(_, example)| &*example.clause).min_by_key(|clause| clause.len());
+        let reason = format!("{tasks}{}{effect}{}", of_kinds(&kinds), clause.unwrap_or_default());
+        let remedy =
+            advice.unwrap_or_else(|| "fix the cause and retry them; to drop them, delete them".to_owned());
+        let problem =
+            Problem::new(severity, "given_up", reason, remedy).about(json!({ "state": state.as_str() }));
+        problems.push(about_only_kind(problem, &kinds));
+    }
+    Ok(problems)
+}
+
+async fn cause_of(pool: &Pool, task: &Task) -> Result<String> {
+    let mut filter = TaskFilter::default();
+    filter.id = Some(task.id());
+    Ok(pool.error_groups(&filter).await?.pop().map(|group| group.error_pattern).unwrap_or_default())
+}
+
+async fn advice_against_retry(task: &Task) -> Result<Option<String>> {
+    let plan = task.plan_resume(ResumeOptions::default()).await;
+    if plan.is_ok_and(|plan| plan.obstacle.is_none() && plan.risk.is_none()) {
+        return Ok(None);
+    }
+    Ok(if_there(task.why().await)?.map(|why| why.remedy))
+}
+
+async fn example(pool: &Pool, kind: &KindInfo, state: TaskState) -> Result<Example> {
+    let mut filter = TaskFilter::default().kind(&kind.kind).state(state);
+    filter.scan = Some(SEARCHED_TASKS);
+    let Some((task, info)) = pool.find(&filter, 1).await?.tasks.pop() else { return Ok(Example::default()) };
+    let clause = info.error.map(|error| format!("; one has: {}", view::task::headline(&error)));
+    Ok(Example { task: Some(task), clause: clause.unwrap_or_default() })
+}
+
+/// One kind is named by the place of its problem.
+fn of_kinds(kinds: &BTreeSet<&str>) -> String {
+    let names: Vec<_> = kinds.iter().map(|kind| format!("{kind:?}")).collect();
+    if names.len() > 1 { format!(" of the kinds {}", names.join(", ")) } else { String::new() }
+}
+
+fn about_only_kind(problem: Problem, kinds: &BTreeSet<&str>) -> Problem {
+    if kinds.len() == 1 { problem.about(json!({ "kind": kinds.first() })) } else { problem }
+}
