@@ -6,5 +6,6 @@
 )]
 
 mod faults;
+mod on_dead;
 mod program;
 mod scale;

@@ -24,7 +24,7 @@ use ponos_sim::topology::Topology;
 use ponos_test_support::Log;
 use random_calls::{Timing, assert_alike, transcript};
 
-const fn seconds(count: u64) -> Duration {
+pub(crate) const fn seconds(count: u64) -> Duration {
     Duration::from_secs(count)
 }
 
@@ -46,7 +46,7 @@ async fn two_clients(
 }
 
 /// Runs a story with two clients on each engine. None may report a loss.
-fn on_each_engine<T: Send>(
+pub(crate) fn on_each_engine<T: Send>(
     seed: u64,
     story: impl AsyncFn(&[Ponos; 2], &Log) -> Result<T> + Sync,
 ) -> Vec<(&'static str, T)> {
