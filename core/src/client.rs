@@ -126,7 +126,9 @@ impl Ponos {
             #[cfg(not(feature = "sqlite"))]
             (_, Deployment { sqlite: Some(_), .. }) => return Err(lacks_engine("sqlite")),
             (EngineUrl::Memory { name }, _) => Arc::new(
-                memory::open(name, settings.max_value, settings.log_len).replaying(deployment.replays),
+                memory::open(name, settings.max_value, settings.log_len)
+                    .replaying(deployment.replays)
+                    .crashing(deployment.crashes),
             ),
             #[cfg(feature = "redis")]
             (EngineUrl::Redis(_), _) => {

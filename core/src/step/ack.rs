@@ -22,6 +22,7 @@ impl Answer<'_> {
         let (mut step, ack) = (step.into(), self.part());
         let home = ack.home();
         step.check(home.clone(), false, ack.stream());
+        self.crash_before_step().await.map_err(|error| error.at("sink.ack_with", ack.group))?;
         let done = match step.wrong.take() {
             Some(wrong) => Err(wrong),
             None => ack.during(|settlement, was_given| step.run(&home, Some((settlement, was_given)))).await,

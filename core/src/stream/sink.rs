@@ -1,9 +1,12 @@
 //! Sinks: consumers of a group, which share its events; each event is answered for.
 
+mod crashes;
+
 use std::ops::Deref;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use ponos_base::handler::{Host, Runtime, Work};
 use ponos_base::lease::Lease;
 use ponos_base::time;
@@ -48,6 +51,8 @@ struct Inner {
     group: String,
     /// If its events go to handlers.
     runtime: OnceLock<Weak<Runtime<Delivery>>>,
+    /// The events whose handlers still run after an injected crash.
+    crashed: Mutex<Vec<Ticket>>,
 }
 
 impl Drop for Inner {
@@ -138,7 +143,8 @@ impl Stream {
             Task::new(shared.clone(), buffer.clone(), group.clone(), settings, membership, group_changed);
         shared.add_sink(&group, &buffer);
         shared.tasks.spawn(task.run());
-        let sink = Sink { inner: Arc::new(Inner { buffer, shared, group, runtime: OnceLock::new() }) };
+        let inner = Inner { buffer, shared, group, runtime: OnceLock::new(), crashed: Mutex::default() };
+        let sink = Sink { inner: Arc::new(inner) };
         // The join may have created the stream.
         self.shared.after_write(life, self.shared.deadline()).await;
         Ok(sink)
@@ -523,8 +529,15 @@ impl Inner {
         tickets: impl IntoIterator<Item = Ticket>,
         fate: AckKind,
     ) -> Result<()> {
-        let places = tickets.into_iter().map(|ticket| (ticket.membership, ticket.place));
-        let (hears, refused) = self.buffer.answer(places, fate);
+        let place_of = |ticket: Ticket| (ticket.membership, ticket.place);
+        let (hears, refused) = if self.injects_crashes() {
+            let (surviving, crash) = self.without_crashed(tickets, &fate);
+            let (hears, refused) = self.buffer.answer(surviving.into_iter().map(place_of), fate);
+            let crash = self.after_cancellation(crash).await;
+            (hears, crash.and(refused))
+        } else {
+            self.buffer.answer(tickets.into_iter().map(place_of), fate)
+        };
         let told = async { hears.await.unwrap_or_else(|_| Err(Error::closed("the sink is closed"))) };
         let heard = time::within(self.shared.deadline(), "the answer", told).await;
         let heard = heard.map_err(|error| match error.kind() {

@@ -131,7 +131,7 @@ pub struct TlsFiles {
 }
 
 const COMMON: &[&str] = &["timeout", "max_value", "log_len"];
-const MEMORY: &[&str] = &["clock", "replay"];
+const MEMORY: &[&str] = &["clock", "replay", "crash"];
 const MAX_VALUE_LIMIT: usize = 64 << 20;
 
 impl Settings {
@@ -204,14 +204,8 @@ impl Settings {
         if let Some(clock) = test_clock.filter(|clock| *clock != "test") {
             return Err(Error::invalid(format!("clock={} must be \"test\", or be left out", shown(clock))));
         }
-        let replay = parameters.text("replay");
-        if let Some(replay) = replay.filter(|replay| *replay != "always") {
-            return Err(Error::invalid(format!(
-                "replay={} must be \"always\", or be left out",
-                shown(replay)
-            )));
-        }
-        deployment.replays = replay.is_some();
+        deployment.replays = parameters.is_always("replay")?;
+        deployment.crashes = parameters.is_always("crash")?;
         let settings = Self {
             engine,
             timeout: parameters.duration("timeout")?.unwrap_or(Duration::from_secs(5)),
@@ -285,6 +279,17 @@ impl<'a> Parameters<'a> {
         let parameters = Self { pairs: url.query_pairs().collect() };
         parameters.check(url, known)?;
         Ok(parameters)
+    }
+
+    /// Whether a parameter is given whose only value is `always`.
+    fn is_always(&self, name: &str) -> Result<bool> {
+        match self.text(name) {
+            None => Ok(false),
+            Some("always") => Ok(true),
+            Some(other) => {
+                Err(Error::invalid(format!("{name}={} must be \"always\", or be left out", shown(other))))
+            }
+        }
     }
 
     fn check(&self, url: &url::Url, known: &[&str]) -> Result<()> {

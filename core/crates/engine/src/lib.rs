@@ -52,6 +52,8 @@ use reply::Address;
 use step::{Outcome, Step};
 use stream::{StreamEngine, StreamId, StreamSink};
 
+#[doc(hidden)]
+pub mod crash_points;
 mod durability;
 #[doc(hidden)]
 pub mod export;
@@ -147,6 +149,12 @@ pub trait Engine: Send + Sync {
     /// Whether workers suspend a task after each checkpoint, so that a test notices effects outside of them.
     fn replays(&self) -> bool {
         false
+    }
+
+    /// The used points, if handlers crash once at each, so that a test notices effects that are not idempotent.
+    #[doc(hidden)]
+    fn crash_points(&self) -> Option<&crash_points::CrashPoints> {
+        None
     }
 
     /// Does several things to objects of one scope, or none of them.

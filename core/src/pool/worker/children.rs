@@ -131,6 +131,7 @@ impl Job {
             }
             return Ok(pool.handle(child));
         }
+        let point = self.crash_before("start", name)?;
         let work = match self.begin_step(name).await {
             Err(error) if Self::is_interruption(&error) => return self.interrupt_start(name).await,
             work => work?,
@@ -161,6 +162,7 @@ impl Job {
             Ok(_) => self.run.journal.lock().go_on(),
         }
         drop(work);
+        self.crash_after(point)?;
         added.and_then(|child| self.replay().map(|()| child))
     }
 
@@ -241,6 +243,7 @@ impl Job {
         self.note_activity();
         self.check_run()?;
         let new = pool.prepare(kind, vec![payload.clone()], options)?;
+        let point = self.crash_before("enqueue", kind)?;
         let TaskOptions { id, tenant, key, .. } = &new.options;
         let identity = Key::new().name(kind).name(tenant).name(key.as_deref().unwrap_or_default());
         let own_id = id.as_deref().filter(|id| !id.is_empty());
@@ -258,6 +261,7 @@ impl Job {
             self.store_events().await?;
         }
         let child = pool.add_one(new, false, self.run.task.claim()).await?;
+        self.crash_after(point)?;
         self.adopt(&child.id);
         if !self.run.task.is_resident() {
             let enqueued = Enqueued { fingerprint, id: child.id.clone(), is_beside_function };

@@ -162,6 +162,7 @@ impl Runner {
 
     /// Ends the writes of a run. Returns its end, and whether it counts as a success or a failure.
     async fn end_of(&self, run: &Run, ended: Result<Outcome, Interrupt>) -> (End, Option<bool>) {
+        self.finish_crash(run).await;
         let has_returned = ended.is_ok() && run.journal.lock().suspension().is_none();
         let decided = run.control.borrow().outcome.clone();
         let is_decided = decided.is_some();
@@ -251,6 +252,7 @@ impl Runner {
         if run.control.borrow().writes > 0 {
             run.until(|control| control.writes == 0).await;
         }
+        self.crash_before_end(run, &ended);
         if let Some(suspension) = run.journal.lock().suspension() {
             return suspension.clone();
         }

@@ -333,6 +333,7 @@ impl Job {
         if run.control.borrow().outcome.is_some() {
             return Err(Error::conflict("the task has ended already").at("job.done_with", self.kind()));
         }
+        self.crash_before_done_with()?;
         let end = run.task.end(&run.options, Outcome::Done(result), 0, 0);
         // The end that the worker sends later changes nothing. But if the engine has lost this one, it makes the task run again.
         let done = self.write(Command::End(end), Some(step.into()), |control, reply| {

@@ -5,6 +5,8 @@ mod children;
 mod chores;
 mod compensation;
 mod dead_letters;
+mod crash_state;
+mod crashes;
 mod decline;
 mod departure;
 mod done;

@@ -179,6 +179,7 @@ impl Job {
         if let Some(stored) = self.reach(name, ONCE)?.filter(|stored| !stored.checkpoint.is_pending()) {
             return Ok(stored);
         }
+        let point = self.crash_before("once_with", name)?;
         let work = self.begin_step(name).await?;
         self.run.journal.lock().go_on();
         let done = self.done();
@@ -190,6 +191,7 @@ impl Job {
             stored => stored.inspect_err(|_| self.run.journal.lock().free(name))?,
         };
         drop(work);
+        self.crash_after(point)?;
         self.replay().map(|()| stored)
     }
 
@@ -229,10 +231,12 @@ impl Job {
         self.runner.pool.shared.check_size("the result", &result)?;
         self.check_room(name, result.len())?;
         self.note_activity();
+        let point = self.crash_before("remember", name)?;
         self.run.journal.lock().replay.move_cursor(name, &result);
         let unordered = Checkpoint { among: UNORDERED.encode(), ..self.done() };
         let record = Record { replaces: true, ..self.record_of(name, unordered, result) };
-        self.store(record.clone(), Command::Record(record), None).await.map(drop)
+        self.store(record.clone(), Command::Record(record), None).await?;
+        self.crash_after(point)
     }
 
     fn done(&self) -> Checkpoint {
@@ -375,6 +379,7 @@ impl Job {
             };
             drop(work);
             let stored = stored?;
+            self.crash_after_once(name)?;
             self.replay()?;
             call.end_in_order(Delivery::default()).await?;
             self.value_of(name, stored).map(|_| NextAction::Return)
@@ -384,6 +389,7 @@ impl Job {
 
     /// A function has had its effect, so it must not run again. If its result is too large, each run gets an error.
     async fn store_result(&self, call: &OpenCall<'_>, name: &str, result: Bytes) -> Result<Stored> {
+        self.crash_before("once", name)?;
         let too_large = self.runner.pool.shared.check_size("the result", &result).err();
         let refusal = too_large.map(|error| error.message().to_owned());
         if let Some(reason) = refusal.or_else(|| self.excess(name, result.len())) {

@@ -170,6 +170,7 @@ impl Resident {
         if number < run.control.borrow().mail.turns {
             return if step.is_some() { Err(Error::conflict("the turn has ended already")) } else { Ok(()) };
         }
+        self.job.crash_before_turn(messages.len())?;
         run.control.send_modify(|control| control.mail.is_accepting = true);
         let (count, bytes) = (messages.len(), messages.iter().map(|(_, size)| *size as u64).sum::<u64>());
         let accept = Accept {

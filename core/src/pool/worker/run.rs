@@ -20,6 +20,7 @@ use ponos_pool_model::pool::task::{Message, Moves, Options, Outcome};
 use smol_str::SmolStr;
 use tokio::sync::{Notify, oneshot, watch};
 
+use super::crash_state::CrashState;
 use super::done::Done;
 
 /// A run of a task on this worker.
@@ -49,6 +50,7 @@ pub(super) struct Run {
     pub(super) job_clones: Arc<()>,
     pub(super) wakers: Wakers,
     pub(super) busy: OnceLock<Busy>,
+    pub(super) crash: CrashState,
     pub(super) control: watch::Sender<Control>,
 }
 
@@ -217,6 +219,7 @@ impl Run {
             stopped_at: OnceLock::new(),
             nested_steps_from: OnceLock::new(),
             busy: OnceLock::new(),
+            crash: CrashState::default(),
             wakers,
             control: watch::Sender::default(),
         }

@@ -114,6 +114,7 @@ impl Runner {
     ) -> Result<Reply> {
         let mut failures = 0;
         while self.counts(run) {
+            run.crash.check_command(&command)?;
             let attempt = self.attempt(run, &command, companion, failures > 0);
             let attempt = time::within(time::now() + self.pool.shared.timeout, "the answer", attempt);
             failures += 1;

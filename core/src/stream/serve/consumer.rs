@@ -190,6 +190,10 @@ impl Consumer {
         let mut done = Vec::new();
         let mut answers = Vec::new();
         for Finished { work, end, level, took } in finished {
+            if work.ends_in_crash(end.is_ok(), level) {
+                answers.push((vec![work.ticket()], AckKind::Interrupted));
+                continue;
+            }
             self.meters.run.record(took);
             match end {
                 _ if level >= Some(CancelLevel::Fenced) => counts.abandoned += 1,

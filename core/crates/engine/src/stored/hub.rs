@@ -13,6 +13,7 @@ use ponos_store::notice::{Channel, Event, Notice};
 use ponos_store::object::Object;
 use tokio::sync::{Notify, oneshot};
 
+use crate::crash_points::CrashPoints;
 use crate::health::Health;
 use crate::pool::{PoolSink, Topic};
 use crate::reply::{Address, Mailbox};
@@ -108,6 +109,7 @@ pub struct Hub {
     pub(super) garbage: Notify,
     /// Notices were lost.
     pub(super) missed: Notify,
+    pub(super) crash_points: CrashPoints,
 }
 
 impl Default for Hub {
@@ -120,6 +122,7 @@ impl Default for Hub {
             health: Arc::default(),
             garbage: Notify::new(),
             missed: Notify::new(),
+            crash_points: CrashPoints::default(),
         }
     }
 }

@@ -32,6 +32,7 @@ pub use self::handle::Store;
 pub use self::hub::Hub;
 use self::hub::{Listener, parse_address};
 pub use self::server::Server;
+use super::crash_points::CrashPoints;
 use super::pool::{PoolEngine, PoolId, PoolSink};
 use super::reply::Address;
 use super::step::{Outcome, Step};
@@ -48,6 +49,7 @@ pub struct StoredEngine {
     /// Whether other processes use the store too. Then consumers need leases.
     is_shared: bool,
     replays: bool,
+    crashes: bool,
     /// Something that the client keeps alive while it is open; absent once it is closed.
     open: Mutex<Option<Arc<dyn Any + Send + Sync>>>,
     upkeep: Option<Tasks>,
@@ -73,6 +75,7 @@ impl StoredEngine {
             limits,
             is_shared,
             replays: false,
+            crashes: false,
             open: Mutex::new(Some(store)),
             upkeep,
             server: None,
@@ -89,6 +92,13 @@ impl StoredEngine {
     #[doc(hidden)]
     pub const fn replaying(mut self, replays: bool) -> Self {
         self.replays = replays;
+        self
+    }
+
+    /// See [`Engine::crash_points`].
+    #[doc(hidden)]
+    pub const fn crashing(mut self, crashes: bool) -> Self {
+        self.crashes = crashes;
         self
     }
 
@@ -141,6 +151,10 @@ impl Engine for StoredEngine {
 
     fn replays(&self) -> bool {
         self.replays
+    }
+
+    fn crash_points(&self) -> Option<&CrashPoints> {
+        self.crashes.then_some(&self.store.hub.crash_points)
     }
 
     fn map(&self, id: MapId, sink: Weak<dyn Sink>) -> Reply<'_, Arc<dyn MapEngine>> {
