@@ -1,6 +1,7 @@
 // An order as a durable function: it is charged, waits up to three days for an approval, and is shipped or refunded.
 //
 //   OrderKt             runs two orders, embedded
+//   OrderKt run URL     runs them on that engine
 //   OrderKt work URL    only works, until SIGTERM
 
 package order

@@ -1,6 +1,7 @@
 // An order as a durable function: it is charged, waits up to three days for an approval, and is shipped or refunded.
 //
 //   order.mjs             runs two orders, embedded
+//   order.mjs run URL     runs them on that engine
 //   order.mjs work URL    only works, until SIGTERM
 import { once } from "node:events";
 import { json, open, Step } from "@ponos/ponos";

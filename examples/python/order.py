@@ -1,6 +1,7 @@
 """An order as a durable function: it charges, waits up to three days for an approval, and then ships or refunds.
 
 order.py            runs two orders, without a server
+order.py run URL    runs them on that engine
 order.py work URL   is only a worker, until SIGTERM
 """
 
@@ -71,13 +72,13 @@ async def until_terminated() -> None:
     await terminated.wait()
 
 
-async def main(url: str | None) -> None:
-    async with ponos.open(url or "memory://") as client:
+async def main(url: str, only_works: bool = False) -> None:
+    async with ponos.open(url) as client:
         shop = client.scope("shop")
         orders = await shop.pool("orders", codec=ponos.json)
         stock = await shop.map("stock", codec=ponos.json)
         async with orders.work({"order": partial(order, stock), "label": label}):
-            if url:
+            if only_works:
                 await until_terminated()
             else:
                 await place(orders, Approval(approved=True, boxes=2))
@@ -86,8 +87,10 @@ async def main(url: str | None) -> None:
 
 match sys.argv[1:]:
     case []:
-        asyncio.run(main(None))
-    case ["work", url]:
+        asyncio.run(main("memory://"))
+    case ["run", url]:
         asyncio.run(main(url))
+    case ["work", url]:
+        asyncio.run(main(url, only_works=True))
     case _:
         sys.exit(__doc__)

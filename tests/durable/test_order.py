@@ -26,6 +26,20 @@ def test_one_order_is_shipped_and_one_is_refunded(language: str) -> None:
     ]
 
 
+@pytest.mark.parametrize("language", programs.LANGUAGES)
+def test_the_orders_have_the_same_results_under_crashes(language: str) -> None:
+    command = [*programs.command("order", language), "run", "memory://?crash=always"]
+    printed = subprocess.check_output(command, text=True, timeout=HANG_SECONDS)
+    # A print has no idempotency key, so each one inside `once` comes twice.
+    assert printed.splitlines() == [
+        *["charged 500"] * 2,
+        "shipped: label 1, label 2",
+        *["charged 500"] * 2,
+        *["refunded 500"] * 2,
+        "refunded",
+    ]
+
+
 def test_an_order_outlives_its_worker_and_ends_in_another_language(url: str) -> None:
     with ponos.sync.open(url + PATIENT) as client:
         shop = client.scope("shop")

@@ -7,6 +7,7 @@ mod children;
 mod composition;
 mod contention;
 mod costs;
+mod crashes;
 mod departures;
 mod deploys;
 mod durable_costs;

@@ -1,6 +1,7 @@
 // An order as a durable function: it is charged, waits up to three days for an approval, and is shipped or refunded.
 //
 //	order             runs two orders, embedded
+//	order run URL     runs them on that engine
 //	order work URL    only works, until SIGTERM
 package main
 
@@ -99,7 +100,7 @@ func label(_ context.Context, box Box, _ *ponos.Job[any]) (string, error) {
 
 func main() {
 	url, onlyWorks := "memory://", len(os.Args) == 3 && os.Args[1] == "work"
-	if onlyWorks {
+	if len(os.Args) == 3 {
 		url = os.Args[2]
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)

@@ -1,6 +1,6 @@
 //! An order as a durable function: payment, approval, labels in parallel, and a refund.
 //!
-//! Without arguments it runs two orders, embedded. `ponos-example-order work URL` is only a worker.
+//! Without arguments it runs two orders, embedded; with `run URL`, on that engine. `ponos-example-order work URL` is only a worker.
 #![allow(clippy::print_stdout, reason = "a program prints")]
 
 use std::time::Duration;
@@ -76,7 +76,7 @@ async fn main() -> Result<()> {
     let pool = shop.pool_with("orders", PoolOptions::default().codec("json")).await?;
     let handlers = Handlers::new().on("order", move |job| order(job, stock.clone())).on("label", label);
     let worker = pool.work(handlers).await?;
-    if url.is_some() {
+    if std::env::args().nth(1).as_deref() == Some("work") {
         println!("ready");
         worker.ended().await;
         return Ok(());
