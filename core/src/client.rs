@@ -66,7 +66,7 @@ impl Ponos {
     ///
     /// The URL can have parameters after `?`: `timeout` (of each call, default `5s`), `max_value` (bytes,
     /// default 1 MiB) and `log_len` (log entries that the engine keeps for each map, default 10,000); for
-    /// memory also `clock=test`, see [`Ponos::advance`]; for SQLite also `sync=normal` and
+    /// memory and Postgres also `clock=test`, see [`Ponos::advance`]; for SQLite also `sync=normal` and
     /// `create=false`; for Postgres also `schema`, `migrate=false` and `listen_url`; for Redis also `prefix` (of every key and channel,
     /// default `ponos:`) and `connect_timeout` (default `5s`); for `rediss` also `ca`, `cert` and `key` (PEM
     /// files). With `confirm=replica` a write returns when a replica has it.
@@ -373,10 +373,10 @@ impl Ponos {
     /// Moves the clock of this process forward, so that a test does not have to wait. Before this returns,
     /// everything that is due by then has happened, in order: keys expire, delays, backoff, timeouts and
     /// `ack_wait` end. The program itself may still be handling the results. Time also passes by itself. All open
-    /// clients of the process share this clock, so run tests that move it one at a time. A store that is opened
+    /// clients of the process share this clock, so run tests that move it one at a time. A store that is created
     /// later begins with the true time.
     ///
-    /// *Errors*: `Invalid` if the client was not opened with `memory://?clock=test`. *Cost*: some
+    /// *Errors*: `Invalid` if the client was not opened with `clock=test`. *Cost*: some
     /// microseconds for each timer that fires; idle time is skipped. It waits up to 5 s of real time for each run of a
     /// task. For a resident, and for a task with a `time_limit` before its first checkpoint, that is 0.2 s.
     ///
@@ -395,7 +395,7 @@ impl Ponos {
     #[boxed]
     pub async fn advance(&self, by: Duration) -> Result<()> {
         if !self.inner.settings.test_clock {
-            let message = "the clock can be set only by a client that was opened with memory://?clock=test";
+            let message = "the clock can be set only by a client that was opened with clock=test";
             return Err(Error::invalid(message).at("client.advance", ""));
         }
         time::settable::advance(by).await;

@@ -111,7 +111,7 @@ async fn deadlines_pass_and_time_goes_on_by_itself() -> Result<()> {
     let error = other.advance(HOUR).await.unwrap_err();
     assert_eq!(
         error.to_string(),
-        "client.advance: the clock can be set only by a client that was opened with memory://?clock=test"
+        "client.advance: the clock can be set only by a client that was opened with clock=test"
     );
     let wrong = Ponos::open("memory://?clock=manual").await.unwrap_err();
     assert!(wrong.to_string().contains("clock=\"manual\" must be \"test\""), "{wrong}");

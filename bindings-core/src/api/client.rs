@@ -23,7 +23,7 @@ use crate::names::SCHEMA;
 /// The URL can have parameters after "?": "timeout" (of each call, such as "5s"), "max_value" (in bytes) and
 /// "log_len"; for SQLite also "sync" and "create"; for Postgres also "schema", "migrate" and "listen_url";
 /// for Redis also "prefix" and "connect_timeout"; for "rediss"
-/// also "ca", "cert" and "key"; for memory also "clock=test", see `advance`. User, password and parameters can
+/// also "ca", "cert" and "key"; for memory and Postgres also "clock=test", see `advance`. User, password and parameters can
 /// be given as options instead. With "confirm=replica" a write returns when a replica has it.
 ///
 /// *Errors*: `Invalid` for a bad URL, an unknown parameter or a refused login; `Unavailable` or `Timeout` if
@@ -166,7 +166,7 @@ impl Client {
     /// All open clients of the process share this clock, so run tests that move it one at a time. A store that is
     /// opened later begins with the true time.
     ///
-    /// *Errors*: `Invalid` if the client was not opened with "memory://?clock=test". *Cost*: some
+    /// *Errors*: `Invalid` if the client was not opened with "clock=test". *Cost*: some
     /// microseconds for each timer that fires; idle time is skipped. It waits up to 5 s of real time for each run of a
     /// task. For a resident, and for a task with a `time_limit` before its first checkpoint, that is 0.2 s.
     pub async fn advance(self, by: Duration) -> Result<()> {

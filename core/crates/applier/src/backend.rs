@@ -7,6 +7,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use ponos_base::rt::Tasks;
 use ponos_base::time;
+use ponos_base::time::settable::Busy;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_store::backend::{Backend, Found, Query, Reply, Subscriber};
 use ponos_store::machine::{Answer, Command};
@@ -66,8 +67,14 @@ impl Remote {
         Ok(Self { shared, hints: Hints::default(), driver: tasks })
     }
 
+    /// Keeps a test from moving the clock past the deadline of a call.
+    fn hold_test_clock(&self) -> Option<Busy> {
+        self.shared.server.has_test_clock().then(Busy::library)
+    }
+
     /// Waits for a call. In an outage it fails just before the caller's deadline, which would not name the cause.
     async fn explaining<T>(&self, call: impl Future<Output = Result<T>>, is_write: bool) -> Result<T> {
+        let _busy = self.hold_test_clock();
         let outage = async {
             time::sleep_awake(time::awake() + self.shared.timeout * 9 / 10).await;
             self.shared.server.outage()
@@ -191,6 +198,7 @@ impl Backend for Remote {
 
     fn catch_up(&self) -> Reply<'_, ()> {
         Box::pin(async {
+            let _busy = self.hold_test_clock();
             let Some((_, last)) = self.fetch(&[], Purpose::CatchUp).await?.requests else { return Ok(()) };
             self.apply_requests(last, self.shared.timeout * 3 / 4).await
         })

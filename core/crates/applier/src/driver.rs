@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use ponos_base::time::settable::Poller;
 use ponos_base::time::{self, Instant};
 use ponos_model::backoff::doubled;
 use ponos_model::error::{Error, ErrorKind, Result};
@@ -58,6 +59,8 @@ pub(crate) struct Driver {
     polled_at: u64,
     /// The number of steps in a row that have failed.
     failures: u32,
+    /// With `clock=test`, what makes that clock wait for the server.
+    poller: Option<Arc<Poller>>,
 }
 
 impl Driver {
@@ -83,6 +86,7 @@ impl Driver {
             last_refusal: None,
             polled_at: 0,
             failures: 0,
+            poller: shared.server.has_test_clock().then(Poller::register),
             shared,
         }
     }
@@ -117,6 +121,10 @@ impl Driver {
         }
         self.subscribe(now);
         self.outbox.expire(now);
+        if let Some(poller) = &self.poller {
+            self.pace.must_poll |= poller.take_request();
+            self.outbox.end_skipped_session(self.shared.clock.now());
+        }
         let has_slept = time::wall_ms().abs_diff(self.polled_at) > time::whole_ms(KEPT);
         self.pace.must_poll |= !self.outbox.is_empty() && (has_slept || self.pace.is_stale(now));
         // More commands would call for another poll, and so on for ever.
@@ -163,6 +171,14 @@ impl Driver {
     }
 
     async fn take(&mut self, step: Step) -> Result<()> {
+        if let Some(poller) = &self.poller
+            && let Step::Wait(until) = step
+            && self.outbox.is_empty()
+            && self.pace.neglected.is_none()
+        {
+            poller.rest(until, &self.shared.bell.wake).await;
+            return Ok(());
+        }
         match step {
             Step::Poll(patience) => self.poll(patience).await,
             Step::Submit => self.submit().await,
@@ -249,6 +265,11 @@ impl Driver {
         if self.has_missed(polled.continuity, now) | !is_whole | (std::mem::take(&mut self.failures) > 1) {
             self.shared.subscriber.missed();
         }
+        if let Some(poller) = &self.poller
+            && self.head.mark != polled.head.mark
+        {
+            poller.note_commit();
+        }
         self.reached = Some(polled.reached);
         self.head = polled.head;
         self.run = polled.run;
@@ -258,8 +279,9 @@ impl Driver {
         pace.reached = polled.reached.number;
         pace.must_poll = polled.reached != polled.head.mark;
         pace.was_vacant = polled.head.applier == NOBODY || polled.head.age >= VACANT;
-        let may_step_in =
-            self.listening.is_some() && self.last_refusal.is_none_or(|at| now >= at + REMEMBERED);
+        // The delay of an event begins when its request is applied, which has to be before a test moves the clock.
+        let minds_requests = self.listening.is_some() || self.poller.is_some();
+        let may_step_in = minds_requests && self.last_refusal.is_none_or(|at| now >= at + REMEMBERED);
         pace.neglected = (polled.has_requests && may_step_in).then(|| pace.neglected.unwrap_or(now));
         let has_work = self.outbox.open_since().is_some() || pace.neglected.is_some();
         let keeps_turn = polled.head.applier == pace.client || has_work;

@@ -136,6 +136,11 @@ impl Outbox {
         self.open.drain(..).for_each(|open| open.fail(error));
     }
 
+    /// Lets the session take no more batches if it is too old by the server's time, which a test can skip.
+    pub(crate) fn end_skipped_session(&mut self, clock: u64) {
+        self.session.is_abandoned |= clock + time::whole_ms(self.timeout) > self.session.last.deadline;
+    }
+
     /// Puts waiting commands into batches. `clock` is the server's time. Returns whether one of them has to follow requests.
     pub(crate) fn seal(&mut self, now: Instant, clock: u64) -> bool {
         if self.session.is_abandoned || now >= self.session.began + SESSION {

@@ -45,6 +45,11 @@ pub trait Server: Send + Sync {
         0
     }
 
+    /// Whether its clock follows the test clock of this process.
+    fn has_test_clock(&self) -> bool {
+        false
+    }
+
     /// Why calls make no progress, if it knows.
     fn outage(&self) -> Option<Error> {
         None

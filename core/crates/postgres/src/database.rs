@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use ponos_applier::Bell;
 use ponos_base::rt::Tasks;
 use ponos_base::time::{self, Instant};
-use ponos_base::url::PostgresUrl;
+use ponos_base::url::{PostgresUrl, Settings};
 use ponos_engine::health::{Access, Health};
 use ponos_model::error::{Error, ErrorCode, ErrorKind, Result};
 use tokio_postgres::Row;
@@ -40,6 +40,7 @@ pub(crate) struct Database {
     pub(crate) connector: Arc<Connector>,
     pub(crate) listener: Arc<Listener>,
     pub(crate) health: Arc<Health>,
+    pub(crate) has_test_clock: bool,
     /// The process id of the session that has last served this client's link.
     pooled_session: AtomicI32,
     timeout: Duration,
@@ -69,7 +70,7 @@ fn silence_of(link: &Link) -> Error {
 impl Database {
     pub(crate) fn new(
         url: &PostgresUrl,
-        timeout: Duration,
+        settings: &Settings,
         bell: Arc<Bell>,
         health: Arc<Health>,
     ) -> Result<Self> {
@@ -79,8 +80,9 @@ impl Database {
             connector: Arc::new(Connector::new(url, receiver)?),
             listener: Arc::default(),
             health,
+            has_test_clock: settings.test_clock,
             pooled_session: AtomicI32::new(0),
-            timeout: timeout.max(LEAST_TIMEOUT),
+            timeout: settings.timeout.max(LEAST_TIMEOUT),
             longer_timeout: Mutex::default(),
             is_running: AtomicBool::new(false),
             has_written: AtomicBool::new(false),

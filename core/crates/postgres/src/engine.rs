@@ -20,7 +20,7 @@ use crate::{check, schema};
 pub async fn open(url: &PostgresUrl, settings: &Settings) -> Result<StoredEngine> {
     let hub = Arc::new(Hub::default());
     let bell = Arc::new(Bell::default());
-    let database = Database::new(url, settings.timeout, bell.clone(), hub.health.clone())?;
+    let database = Database::new(url, settings, bell.clone(), hub.health.clone())?;
     let server = Arc::new(Postgres::open(database, url.migrates).await?);
     let backend = Remote::open(server.clone(), bell, hub.clone(), settings.timeout).await?;
     server.database.set_running();

@@ -22,5 +22,6 @@ mod server;
 mod sessions;
 mod socket;
 mod target;
+mod test_clock;
 
 const LOG_TARGET: &str = "ponos::engine::postgres";

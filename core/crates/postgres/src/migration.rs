@@ -6,13 +6,21 @@ use tokio_postgres::Row;
 
 use crate::database::Database;
 use crate::schema::{self, FORMAT};
+use crate::test_clock::TestClock;
 
 /// Returns the format of the schema, after creating or migrating it if that is needed and allowed.
 pub(crate) async fn prepare(database: &Database, migrates: bool) -> Result<i32> {
     let schema = &database.schema;
     let found = database.ask(include_str!("questions/schema.sql")).await?;
+    // A pooler's session would keep the lock on the clock after the test has ended.
+    if database.has_test_clock && !database.is_direct() {
+        return Err(Error::invalid("clock=test does not work through a pooler: name the server in the url"));
+    }
     let holds = |fact| found.get::<_, bool>(fact);
     if holds("has_own_tables") && holds("has_keys") {
+        if database.has_test_clock {
+            return TestClock::attach(database).await.map(|()| FORMAT);
+        }
         return migrate(database, migrates && holds("is_owner") && !holds("restore_runs")).await;
     }
     if holds("has_routines") || holds("has_own_tables") || holds("restore_runs") {
@@ -35,7 +43,11 @@ pub(crate) async fn prepare(database: &Database, migrates: bool) -> Result<i32> 
         return Err(Error::invalid(message).with_code(ErrorCode::SchemaMissing));
     }
     spare_subscribers(&found)?;
-    database.run_script(&schema::script(schema)).await.map_err(|error| cannot_create(schema, error))?;
+    let script = if database.has_test_clock { TestClock::script(schema) } else { schema::script(schema) };
+    database.run_script(&script).await.map_err(|error| cannot_create(schema, error))?;
+    if database.has_test_clock {
+        TestClock::attach(database).await?;
+    }
     Ok(FORMAT)
 }
 

@@ -15,6 +15,7 @@ use ponos_store::backend::Reply;
 use crate::calls::Calls;
 use crate::database::Database;
 use crate::link::Lane;
+use crate::test_clock::TestClock;
 use crate::{migration, schema};
 
 /// An answer that takes this long may be that of a commit whose wait for the replica was cancelled.
@@ -29,6 +30,7 @@ const LAST_TOKEN: &str = "SELECT numbers[4] FROM ponos.read_rows('{}', '{}', '{}
 pub(crate) struct Postgres {
     pub(crate) database: Database,
     calls: Calls,
+    test_clock: Option<TestClock>,
     format: AtomicI32,
     /// Whether the schema may have been replaced since its format was read.
     is_doubted: AtomicBool,
@@ -52,6 +54,7 @@ impl Postgres {
         }
         Ok(Self {
             calls: Calls::new(&database.schema),
+            test_clock: database.has_test_clock.then(TestClock::default),
             database,
             format: AtomicI32::new(format),
             is_doubted: AtomicBool::new(false),
@@ -76,11 +79,19 @@ impl Postgres {
             }
             self.is_doubted.store(false, Ordering::Relaxed);
         }
-        let answer = call.await;
+        let answer = match self.publish_test_clock().await {
+            Ok(()) => call.await,
+            Err(error) => Err(error.with_maybe_applied(false)),
+        };
         if answer.as_ref().is_err_and(|error| error.has_code(ErrorCode::SchemaMissing)) {
             self.is_doubted.store(true, Ordering::Relaxed);
         }
         self.database.report(access, answer)
+    }
+
+    async fn publish_test_clock(&self) -> Result<()> {
+        let Some(clock) = &self.test_clock else { return Ok(()) };
+        Box::pin(clock.publish(&self.database)).await
     }
 
     fn note_poll(&self, polled: &Polled) {
@@ -176,6 +187,10 @@ impl Server for Postgres {
 
     fn clock_lead(&self) -> u64 {
         self.calls.clock_lead.load(Ordering::Relaxed)
+    }
+
+    fn has_test_clock(&self) -> bool {
+        self.test_clock.is_some()
     }
 
     fn outage(&self) -> Option<Error> {

@@ -12,7 +12,10 @@ use std::time::Duration;
 use parking_lot::{Condvar, Mutex};
 use tokio::task::yield_now;
 
+pub use self::pollers::Poller;
 use super::Instant;
+
+mod pollers;
 
 static ON: AtomicBool = AtomicBool::new(false);
 /// In nanoseconds. It only grows.
@@ -212,8 +215,13 @@ const SEEN: (Duration, Duration) = (Duration::from_secs(12), Duration::from_secs
 /// Sets the clock forward: what is due by then happens in its order, each thing at its time.
 pub async fn advance(by: Duration) {
     let (start, mut is_over) = (super::now(), false);
+    let mut polled_work = None;
     loop {
-        let free = settle().await;
+        // A server learns the final time from the last poll.
+        if is_over {
+            polled_work = None;
+        }
+        let free = settle_with_servers(&mut polled_work).await;
         if is_over {
             return;
         }
@@ -227,6 +235,22 @@ pub async fn advance(by: Duration) {
         set(step, skips);
         is_over = step == left;
     }
+}
+
+/// A program that never stops writing must not stop the clock.
+const MAX_POLLS_PER_STEP: usize = 100;
+
+/// As [`settle`], until a poll of all servers brings no more work. `polled_work` is the number of the last work before the last poll.
+async fn settle_with_servers(polled_work: &mut Option<u64>) -> Duration {
+    let mut free = settle().await;
+    for _ in 0..MAX_POLLS_PER_STEP {
+        let last_work = LAST_WORK.load(Ordering::Relaxed);
+        if polled_work.replace(last_work) == Some(last_work) || !pollers::ask_all() {
+            break;
+        }
+        free = settle().await;
+    }
+    free
 }
 
 /// Lets other tasks do what the last setting has brought. Returns the [`free_time`] after that.

@@ -9,7 +9,7 @@ use ponos_model::error::{Error, Result};
 use super::options::twice;
 use super::{COMMON, OpenOptions, Parameters, decode, shown};
 
-const OWN: &[&str] = &["schema", "migrate", "listen_url"];
+const OWN: &[&str] = &["schema", "migrate", "listen_url", "clock"];
 
 /// The keywords of libpq that have an effect.
 const LIBPQ: &[&str] = &[
