@@ -9,7 +9,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use ponos::Error;
-use ponos::pool::{Handlers, Job, PoolOptions};
+use ponos::pool::{Handlers, Job, KindOptions, PoolOptions};
 use ponos_sim::redis::Asked;
 use ponos_sim::run::record_on;
 use ponos_sim::topology::Topology;
@@ -80,4 +80,25 @@ fn idle_workers_ask_little() {
     assert!((10.0..=20.0).contains(&all), "{all} commands a second");
     // The commands inside a script are not recorded.
     assert_eq!(rate(&commands, |command| command.words[0].starts_with(b"EVAL")), 0.0);
+}
+
+#[test]
+fn on_dead_costs_no_call_while_tasks_succeed() {
+    let calls_per_second = |options: KindOptions| {
+        let commands = record_on(Topology::Single, 0, &[], async |net| {
+            let end = end_of_idle_time();
+            let pool = client(&net, 0).await.pool("p").await.unwrap();
+            let handlers = Handlers::new().on("k", async |_: Job| Ok::<_, Error>(()));
+            let _worker = pool.work(handlers.defaults("k", options.clone())).await.unwrap();
+            let mut ticks = tokio::time::interval(Duration::from_secs(1));
+            while ticks.tick().await < end {
+                pool.enqueue("k", "").await.unwrap();
+            }
+        });
+        rate(&commands, |_| true)
+    };
+    let without = calls_per_second(KindOptions::default());
+    let with = calls_per_second(KindOptions::default().on_dead("other"));
+    // Each second has an enqueue, a claim, an end and a heartbeat.
+    assert!(without < 5.5 && (with - without).abs() < 0.1, "{without} without, and {with} with it");
 }

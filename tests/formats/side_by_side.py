@@ -357,3 +357,43 @@ def test_a_durable_function_goes_back_and_forth_between_0_3_0_and_this_release(s
                 until(lambda name=f"go-{number}": task.why().subject == name or task.info().state == "done")
                 paid += [line for worker in workers for line in worker.communicate()[0].split()]
         assert task.result() == paid == ["bob", "eve", "ann"]
+
+
+def test_a_workflow_that_died_under_0_3_0_gets_on_dead_and_is_repaired(server):
+    program = """if True:
+        import sys, ponos.sync
+        pool = ponos.sync.open(sys.argv[1]).pool("p", codec=ponos.json)
+
+        def order(job):
+            job.once("charge", lambda: "old")
+            job.call("label", "label", None)
+
+        def label(job):
+            job.once("weigh", lambda: "old")
+            job.give_up("no paper")
+
+        worker = pool.work({"order": order, "label": label})
+        print(flush=True)
+        sys.stdin.read()
+        worker.close()
+    """
+    deaths = []
+    handlers = {
+        "order": lambda job: [job.once("charge", lambda: "new"), job.call("label", "label", None)],
+        "label": lambda job: job.once("weigh", lambda: "new"),
+        "failed": lambda job: deaths.append(job.dead_letter().id),
+    }
+    command = [python_of(V0_3_0), "-c", program, server.url]
+    with ponos.sync.open(server.url) as client:
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as old:
+            old.stdout.readline()
+            pool = client.pool("p", codec=ponos.json)
+            pool.work(handlers, defaults={"order": {"on_dead": "failed"}}).close()
+            task = pool.enqueue("order", None)
+            until(lambda: task.info().state == "dead")
+        with pool.work(handlers):
+            until(lambda: deaths == [task.id])
+            task.resume()
+            assert task.result(timeout=60) == ["old", "old"]
+        # The pool is from before records.
+        assert task.checkpoints() == []

@@ -52,6 +52,7 @@ nav:
           - schedules.md
           - tenants.md
           - durable.md
+          - workflows.md
           - residents.md
           - python-workers.md
       - Data:

@@ -48,7 +48,7 @@ pub(crate) enum Command {
     Tasks(tasks::Tasks),
     /// Show a task with its payload, its checkpoints and each attempt
     Task(task::Task),
-    /// Group the dead, parked and retrying tasks by their errors
+    /// Group failed tasks and failing steps by the causes of their errors
     Errors(errors::Errors),
     /// Show the tenants of a pool, those that wait longest first
     Tenants(tenants::Tenants),

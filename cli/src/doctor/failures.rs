@@ -116,8 +116,10 @@ async fn given_up(pool: &Pool, info: &PoolInfo, state: TaskState) -> Result<Vec<
         TaskState::Parked => (Severity::Critical, ", and a parked task stops the later ones of its key"),
         _ => (Severity::Warning, ""),
     };
+    let mut causes: Vec<_> = by_cause.into_iter().collect();
+    causes.sort_by_key(|(_, alike)| alike[0].0.kind.clone());
     let mut problems = Vec::new();
-    for ((_, advice), alike) in by_cause {
+    for ((_, advice), alike) in causes {
         let kinds = alike.iter().map(|(kind, _)| &*kind.kind).collect();
         let tasks =
             counted(alike.iter().map(|(kind, _)| count(kind)).sum(), &format!("{} task", state.as_str()));

@@ -127,7 +127,7 @@ impl TaskFilter {
             self.wanted_states().next().is_none() || self.wanted_states().any(is_elsewhere);
         let caveats = [
             (self.payload.is_some() && self.allows_state(State::Done))
-                .then_some("tasks that are done have no payload any more, so they were not searched"),
+                .then_some("the payloads of tasks that are done were not searched"),
             (self.worker.is_some() && has_other_states).then_some(
                 "only tasks that run or are done have a worker; the attempts of the others were not searched",
             ),

@@ -93,7 +93,7 @@ pub use log::{LogLine, TaskLog};
 pub use options::{KindOptions, PoolOptions, TaskOptions, WorkOptions};
 pub use overview::{KindInfo, PoolInfo, WaitingTasks};
 pub use reconcile::Reconciled;
-pub use resume::{ResumeOptions, ResumePlan};
+pub use resume_plan::{ResumeOptions, ResumePlan};
 pub use schedule::{ScheduleInfo, ScheduleOptions, ScheduleRun, When};
 pub use task::Task;
 pub use whose::Whose;

@@ -16,8 +16,7 @@ use ponos_pool_model::pool::records::{Cause, State, Task};
 use ponos_pool_model::pool::repair::Remedy;
 
 use super::patience::Patience;
-use super::resume::ResumeOptions;
-use super::resume_plan::{Child, Plan};
+use super::resume_plan::{Child, Plan, ResumeOptions};
 use super::shared::{Shared, after};
 
 /// How many generations are followed. Tasks with own ids can be each other's children.

@@ -2,81 +2,16 @@
 
 use bytes::Bytes;
 use ponos_macros::boxed;
-use ponos_model::error::{Error, Result, quoted};
+use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::command::{Add, Command};
 use ponos_pool_model::pool::records::{Hold, InBatch, Spec};
 use ponos_pool_model::pool::task::{self, Options};
 use ponos_pool_model::pool::why::listed;
 use ponos_pool_model::pool::wire::Wire;
-use smol_str::SmolStr;
 
 use super::repair::Repair;
+use super::resume_plan::{ResumeOptions, ResumePlan};
 use super::task::Task;
-
-/// Which checkpoints a resumed task forgets, so that their calls are made again. By default only failed ones are.
-#[derive(Clone, Debug, PartialEq, Eq, Default)]
-#[non_exhaustive]
-pub struct ResumeOptions {
-    /// It forgets these.
-    pub forget: Vec<String>,
-    /// It forgets this one, and all that were stored after it.
-    pub forget_from: Option<String>,
-    /// It forgets all but these.
-    pub keep: Option<Vec<String>>,
-}
-
-impl ResumeOptions {
-    /// Forgets this checkpoint.
-    #[must_use]
-    pub fn forget(mut self, name: impl Into<String>) -> Self {
-        self.forget.push(name.into());
-        self
-    }
-
-    /// Forgets this checkpoint, and all that were stored after it.
-    #[must_use]
-    pub fn forget_from(mut self, name: impl Into<String>) -> Self {
-        self.forget_from = Some(name.into());
-        self
-    }
-
-    /// Forgets all checkpoints but these.
-    #[must_use]
-    pub fn keep(mut self, names: &[&str]) -> Self {
-        self.keep = Some(names.iter().map(ToString::to_string).collect());
-        self
-    }
-
-    /// Which of these checkpoints, oldest first, are forgotten.
-    pub(super) fn choose(&self, stored: &[SmolStr]) -> Result<Vec<SmolStr>> {
-        let mut named = self.forget.iter().chain(&self.forget_from).chain(self.keep.iter().flatten());
-        if let Some(unknown) = named.find(|name| !stored.contains(&SmolStr::new(name))) {
-            let (unknown, known) = (quoted(unknown), listed(stored));
-            return Err(Error::invalid(format!("the task has no checkpoint {unknown}; it has {known}")));
-        }
-        let from = stored.iter().position(|name| Some(name.as_str()) == self.forget_from.as_deref());
-        let is_forgotten = |(position, name): &(usize, &SmolStr)| {
-            self.forget.iter().any(|each| each == *name)
-                || from.is_some_and(|from| *position >= from)
-                || self.keep.as_ref().is_some_and(|keep| keep.iter().all(|each| each != *name))
-        };
-        Ok(stored.iter().enumerate().filter(is_forgotten).map(|(_, name)| name.clone()).collect())
-    }
-}
-
-/// What a [resume](Task::resume_with) would do, by the names of checkpoints.
-#[derive(Clone, Debug, PartialEq, Eq, Default)]
-#[non_exhaustive]
-pub struct ResumePlan {
-    /// The steps and children that have failed, and run again.
-    pub retried: Vec<String>,
-    /// Those that may have had their effect, and run again because they are forgotten.
-    pub repeated: Vec<String>,
-    /// Why the task will fail in the same way, unless its code has changed; and what to do instead.
-    pub obstacle: Option<String>,
-    /// Why the task as a whole may repeat an effect.
-    pub risk: Option<String>,
-}
 
 impl Task {
     /// Starts a task again that is dead, parked or cancelled, with all its retries, and with another payload if there is one.

@@ -106,7 +106,7 @@ async fn a_handler_that_fails_with_the_error_of_its_child_is_not_retried() {
         let task = pool.enqueue("parent", "").await?;
         assert!(task.result().await.expect_err("it fails").to_string().contains("no paper"));
         assert_eq!(task.info().await?.failures, 1);
-        assert!(task.why().await?.remedy.contains("from the checkpoint \"child\""));
+        assert_eq!(task.plan_resume(ponos::pool::ResumeOptions::default()).await?.retried, ["child"]);
         Ok(())
     })
     .await;

@@ -21,6 +21,7 @@ mod misuse;
 mod moves;
 mod names;
 mod odd_servers;
+mod on_dead;
 mod operator;
 mod options;
 mod queue;

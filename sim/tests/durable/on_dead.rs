@@ -57,7 +57,8 @@ fn handlers(followers: Followers) -> Handlers {
 async fn add_each_death(pool: &Pool, round: u64) -> Result<()> {
     for (way, _) in DEATHS {
         let name = format!("{way}-{round}");
-        let mut options = TaskOptions::default().id(&name).key(name).tenant("acme").header("trace", "7").retries(1);
+        let mut options =
+            TaskOptions::default().id(&name).key(name).tenant("acme").header("trace", "7").retries(1);
         options.retry.crashes = 100;
         match way {
             "time_limit" => options.time_limit = Some(Duration::from_millis(100)),

@@ -212,7 +212,8 @@ end
 local function new_generation()
   local older = known
   if redis.call('EXISTS', log) == 1 then
-    local about = redis.call('XINFO', 'STREAM', log)
+
+    local about = redis.pcall('XINFO', 'STREAM', log)
     for index = 1, #about, 2 do
       if about[index] == 'last-generated-id' then
         older = math.max(older, tonumber(string.match(about[index + 1], '^%d+')))

@@ -27,6 +27,13 @@ impl Job {
         self.run.journal.lock().cancel_cause()
     }
 
+    /// Whether a handler that ends with this error only passes its cancel on.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn passes_cancel_on(&self, error: String) -> bool {
+        has_compensated(&self.run, &Err(error))
+    }
+
     /// What a wait or a step fails with inside Ponos. Its call then [raises](Self::raise_cancel) the cancel.
     pub(super) fn interruption() -> Error {
         Error::conflict(CANCEL_ADVICE)

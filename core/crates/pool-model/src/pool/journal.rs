@@ -11,13 +11,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use ponos_model::error::quoted;
 use smol_str::SmolStr;
 
+use super::NEVER;
 use super::checkpoint::{CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Seen, Stored, subject};
 use super::idleness::{Branches, Idleness, LINGER_MS, RECHECK_MS};
 use super::keys::Key;
-use super::replay::events::{Event, RunWrites, WentPast};
+use super::replay::events::{Event, RunWrites, WentPast, step_after};
 use super::replay::{Replay, UNORDERED};
 use super::task::Outcome;
-use super::{NEVER, repair};
 
 /// How the names of the signals begin by which a branch that a suspension has missed wakes its task.
 const LATE_BRANCH_PREFIX: &str = "(slow branch ";
@@ -325,7 +325,7 @@ impl Journal {
     pub fn go_past_failures(&mut self, step: &str) {
         for name in &self.failures {
             let Some(stored) = self.checkpoints.get(name) else { continue };
-            if repair::step_after(name, &stored.checkpoint, self.replay.events()).is_none() {
+            if step_after(name, &stored.checkpoint, self.replay.events()).is_none() {
                 let checkpoint_began = stored.checkpoint.began;
                 self.replay.log(Event::WentPast(WentPast {
                     name: name.clone(),

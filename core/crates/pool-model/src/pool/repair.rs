@@ -10,7 +10,7 @@ use smol_str::SmolStr;
 use super::checkpoint::{Checkpoint, CheckpointKind, CheckpointState, awaited_by_timeout, subject};
 use super::journal::Snapshot;
 use super::replay::UNORDERED;
-use super::replay::events::Event;
+use super::replay::events::step_after;
 
 /// What a retry does with a checkpoint.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,17 +39,6 @@ pub struct Diagnosis {
     losers: BTreeSet<SmolStr>,
 }
 
-/// The step that the handler has begun after it got the error of a checkpoint.
-#[must_use]
-pub fn step_after<'a>(name: &str, checkpoint: &Checkpoint, events: &'a [Event]) -> Option<&'a SmolStr> {
-    events.iter().find_map(|event| match event {
-        Event::WentPast(past) if past.name == name && past.checkpoint_began == checkpoint.began => {
-            Some(&past.step)
-        }
-        _ => None,
-    })
-}
-
 /// Whether a checkpoint stands for something that the handler has done, and not for a wait, a cursor or a caught error.
 #[must_use]
 pub fn is_step(checkpoint: &Checkpoint) -> bool {
@@ -68,6 +57,12 @@ impl Diagnosis {
                     stored.checkpoint.candidates().into_iter().filter(|name| name.as_bytes() != stored.value),
                 );
             }
+        }
+        // In a sliding window, a child loses some races before it wins one.
+        for stored in
+            snapshot.checkpoints.values().filter(|stored| stored.checkpoint.kind == CheckpointKind::First)
+        {
+            losers.remove(&*String::from_utf8_lossy(&stored.value));
         }
         Self { snapshot, last_error, cancelled_at, losers }
     }
@@ -137,3 +132,7 @@ impl Diagnosis {
         step_after(name, checkpoint, events)
     }
 }
+
+#[cfg(test)]
+#[path = "repair_tests.rs"]
+mod tests;

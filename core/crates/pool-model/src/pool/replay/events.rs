@@ -7,7 +7,7 @@ use bytes::Bytes;
 use smol_str::{SmolStr, format_smolstr};
 
 use crate::pool::TaskId;
-use crate::pool::checkpoint::CANCEL_SIGNAL;
+use crate::pool::checkpoint::{CANCEL_SIGNAL, Checkpoint};
 use crate::pool::wire::{codes, structs, tagged};
 
 /// How a call has ended for the handler.
@@ -124,4 +124,15 @@ impl Delivery {
             _ => format_smolstr!("{} (caught)", self.name),
         }
     }
+}
+
+/// The step that the handler has begun after it got the error of a checkpoint.
+#[must_use]
+pub fn step_after<'a>(name: &str, checkpoint: &Checkpoint, events: &'a [Event]) -> Option<&'a SmolStr> {
+    events.iter().find_map(|event| match event {
+        Event::WentPast(past) if past.name == name && past.checkpoint_began == checkpoint.began => {
+            Some(&past.step)
+        }
+        _ => None,
+    })
 }

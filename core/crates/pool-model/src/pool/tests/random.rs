@@ -189,10 +189,11 @@ fn run(seed: u64) -> BTreeSet<u8> {
     }
     watched.empty();
     audit::check(&watched.pool);
-    // Only the header, the settings, the retention, the assignments, the tallies, the notes, the priorities and the workers are left.
+    // Only the header, the settings (also of the archive and of `on_dead`), the retention,
+    // the assignments, the tallies, the notes, the priorities and the workers are left.
     let records = watched.pool.store.tables[Table::Records as usize]
         .keys()
-        .filter(|key| !b"HXCgFGaKMwY".contains(&key[0]));
+        .filter(|key| !b"HXCgFGaKMwYIUV".contains(&key[0]));
     let entries = watched.pool.store.index.iter().filter(|entry| !b"MiTvP".contains(&entry[0]));
     let accounts = watched.pool.store.tables[Table::Accounts as usize].keys().filter(|key| key[0] != b'T');
     let left: Vec<_> =
@@ -212,7 +213,7 @@ fn random_commands_keep_the_store_consistent_and_all_tasks_end_without_a_trace()
         );
     }
     assert!(
-        b"bdywlruapocxhfsRSemN".iter().all(|letter| seen.contains(letter)),
+        b"bdywlruapocxhfsRSemNEJ".iter().all(|letter| seen.contains(letter)),
         "the commands reach every state"
     );
 }
