@@ -45,6 +45,9 @@ export function relative(moment) {
 /** All times are shown in UTC, as filters and the command take them. @param {number} moment */
 export const utc = (moment) => `${new Date(moment).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 
+/** With milliseconds. @param {number} moment */
+export const preciseUtc = (moment) => new Date(moment).toISOString().replace("T", " ").replace("Z", " UTC");
+
 /** The id that a program gave its task. The tenant, which is part of the full id, is shown beside it. @param {string} id */
 export const ownId = (id) => id.replace(/^t(:[^.]*)?\./, "");
 

@@ -144,10 +144,12 @@ test("a waiting task shows its checkpoints, goes back to one, and gets its signa
   const page = await visit(t, client);
   await open(page, "pool/task", { id: "t.a" });
   await sees(section(page, "Why"), /waits for the signal "approval"/);
-  const timeline = section(page, "Checkpoints");
+  const timeline = section(page, "Timeline");
   await sees(timeline, "<b>draft 1</b>");
-  await timeline.getByRole("link", { name: "t.check" }).waitFor();
-  await timeline.getByRole("button", { name: "Retry from here" }).first().click();
+  await timeline.getByRole("link", { name: "check" }).waitFor();
+  await press(timeline, "draft");
+  await press(page, "Retry from here");
+  await sees(page, 'It repeats 2 finished steps ("draft", "check")');
   await press(page, "Retry");
   await sees(timeline, "<b>draft 2</b>");
   await sees(timeline, "approval");

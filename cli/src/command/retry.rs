@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ponos::pool::{CheckpointKind, CheckpointState, ResumeOptions, Task, TaskState};
+use ponos::pool::{ResumeOptions, Task, TaskState};
 use ponos::{Bytes, ErrorKind, Pool};
 use ponos_macros::boxed;
 
@@ -11,13 +11,14 @@ use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 use crate::pool::action::Action;
 use crate::pool::lookup;
+use crate::pool::repeat::Repeat;
 use crate::terminal;
 use crate::terminal::table::counted;
 use crate::view::payload;
 
 const TASKS_PER_PAGE: usize = 250;
 
-/// How many tasks, and how many steps of each, a question names.
+/// How many tasks a question names.
 const NAMES_SHOWN: usize = 20;
 
 #[derive(clap::Args)]
@@ -40,19 +41,6 @@ pub(crate) struct Retry {
     as_new: bool,
     #[command(flatten)]
     change: Change,
-}
-
-/// What a retry would do a second time.
-struct Repeat {
-    text: String,
-    /// Whether the flags ask for just this. Then a script need not confirm it.
-    is_meant: bool,
-}
-
-fn steps_again(names: &[String]) -> String {
-    let shown: Vec<_> = names.iter().take(NAMES_SHOWN).map(|name| format!("{name:?}")).collect();
-    let rest = if names.len() > NAMES_SHOWN { ", …" } else { "" };
-    format!("it repeats {} ({}{rest})", counted(names.len() as u64, "finished step"), shown.join(", "))
 }
 
 impl Retry {
@@ -159,34 +147,15 @@ impl Retry {
     }
 
     async fn repeat_of(&self, task: &Task) -> Outcome<Option<Repeat>> {
-        let mut checkpoints = task.checkpoints().await?;
         if self.as_new {
-            checkpoints.retain(|it| {
-                it.state == CheckpointState::Done
-                    && matches!(it.kind, CheckpointKind::Once | CheckpointKind::Call)
-            });
-            let names: Vec<_> = checkpoints.into_iter().map(|step| step.name).collect();
-            let text = if names.is_empty() {
-                "it repeats all that it has done".to_owned()
-            } else {
-                steps_again(&names)
-            };
-            return Ok(Some(Repeat { text, is_meant: false }));
+            return Ok(Some(Repeat::of_new_run(task).await?));
         }
         let plan = match task.plan_resume(self.options()).await {
             // The retry itself is refused too, and reports that.
             Err(error) if error.kind() == ErrorKind::Conflict => return Ok(None),
             plan => plan?,
         };
-        if let Some(text) = plan.risk {
-            return Ok(Some(Repeat { text, is_meant: false }));
-        }
-        // Who retries from a failed step wants to repair that, and may not know of the parallel ones behind it.
-        let is_repair = checkpoints
-            .iter()
-            .any(|it| self.from.as_ref() == Some(&it.name) && it.state == CheckpointState::Failed);
-        Ok((!plan.repeated.is_empty())
-            .then(|| Repeat { text: steps_again(&plan.repeated), is_meant: !is_repair }))
+        Ok(Repeat::of_resume(task, &self.options(), &plan).await?)
     }
 
     /// Returns whether it has changed the task.

@@ -37,10 +37,10 @@ async fn pool(pool: &Pool, verb: &str, given: &Parameters) -> Result<Value> {
         "bulk" => return bulk(pool, action()?, given).await,
         "enqueue" => return enqueue(pool, given).await,
         "task" => action()?.on_task(&task()?).await?,
+        "run-again" => return Ok(json!({ "id": task()?.run_again().await?.id() })),
+        "retry" => task()?.resume_with(None, given.resume_options()).await?,
         "retry-with" => {
-            let mut options = ResumeOptions::default();
-            options.keep = given.flag("forget_all").then(Vec::new);
-            task()?.resume_with(Some(new_payload(pool, given).await?), options).await?;
+            task()?.resume_with(Some(new_payload(pool, given).await?), given.resume_options()).await?;
         }
         "retry-from" => {
             let options = ResumeOptions::default().forget_from(given.text("checkpoint"));
@@ -49,6 +49,10 @@ async fn pool(pool: &Pool, verb: &str, given: &Parameters) -> Result<Value> {
         "signal" => {
             let name: String = given.required("signal", str::parse)?;
             task()?.signal(&name, new_payload(pool, given).await?).await?;
+        }
+        "notify" => {
+            let mailbox: String = given.required("mailbox", str::parse)?;
+            task()?.notify(&mailbox, new_payload(pool, given).await?).await?;
         }
         "pause" => pool.pause(&given.whose()?).await?,
         "resume" => pool.resume(&given.whose()?).await?,

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
-use ponos::pool::{TaskFilter, Whose};
+use ponos::pool::{ResumeOptions, TaskFilter, Whose};
 use ponos::{Error, Result};
 
 use crate::pool::filter::{self, Filter};
@@ -54,6 +54,15 @@ impl Parameters {
         let filter =
             Filter { state, kind, tenant, key, id, error, error_pattern, payload, worker, since, until };
         Ok(filter.step(self.optional("cursor")))
+    }
+
+    /// Which checkpoints a retry forgets.
+    pub(super) fn resume_options(&self) -> ResumeOptions {
+        let mut options = ResumeOptions::default();
+        options.forget.extend(self.optional("forget"));
+        options.forget_from = self.optional("forget_from");
+        options.keep = self.flag("forget_all").then(Vec::new);
+        options
     }
 
     /// What a limit or a pause applies to.

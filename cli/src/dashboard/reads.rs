@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use futures_util::future::{join_all, try_join_all};
 use ponos::map::ScanOptions;
-use ponos::pool::TaskState;
 use ponos::ring::Ring;
 use ponos::stream::Start;
 use ponos::{Error, ObjectInfo, ObjectKind, Pool, PoolOptions, Result, Scope, Stream, StreamOptions};
@@ -23,8 +22,8 @@ const PAGE: usize = 50;
 /// The most bytes of a payload in a list.
 const SHORT_PAYLOAD: usize = 8 << 10;
 
-/// How many of its newest checkpoints the page of a task shows.
-const TIMELINE: usize = 200;
+/// How many of its newest checkpoints come with the details of a task. The timeline has all.
+const NEWEST_CHECKPOINTS: usize = 200;
 
 #[boxed]
 pub(super) async fn read(source: &Source, name: &str, given: &Parameters) -> Result<Value> {
@@ -123,10 +122,18 @@ async fn pool(pool: &Pool, part: &str, given: &Parameters) -> Result<Value> {
     Ok(match part {
         "kinds" => view::pool::kinds(pool).await?.into(),
         "tasks" => tasks(pool, given).await?,
-        "task" if given.flag("without_data") => view::task::details(&task()?, TIMELINE).await?,
-        "task" => {
-            view::merged(view::task::details(&task()?, TIMELINE).await?, view::task::data(&task()?).await?)
-        }
+        "task" if given.flag("without_data") => view::task::details(&task()?, NEWEST_CHECKPOINTS).await?,
+        "task" => view::merged(
+            view::task::details(&task()?, NEWEST_CHECKPOINTS).await?,
+            view::task::data(&task()?).await?,
+        ),
+        "task-state" => view::task::details(&task()?, 0).await?,
+        "timeline" => view::timeline::brief(pool, &task()?).await?,
+        "checkpoint" => view::timeline::in_full(&task()?, given.text("checkpoint")).await?,
+        "why" => view::why::show(&task()?.why().await?),
+        "retry-plan" if given.flag("as_new") => view::retry::as_new(&task()?).await?,
+        "retry-plan" => view::retry::plan(&task()?, given.resume_options()).await?,
+        "retry-plans" => view::retry::plans(&pool.find(&given.filter()?, PAGE).await?).await?,
         "task-data" => view::task::data(&task()?).await?,
         "errors" => pool.error_groups(&given.filter()?).await?.iter().map(view::task::error_group).collect(),
         "tenants" => view::pool::tenants(pool).await?.into(),
@@ -142,7 +149,7 @@ async fn pool(pool: &Pool, part: &str, given: &Parameters) -> Result<Value> {
 async fn tasks(pool: &Pool, given: &Parameters) -> Result<Value> {
     let page = pool.find(&given.filter()?, PAGE).await?;
     let payloads = page.tasks.iter().map(|(task, info)| async {
-        let is_shown = info.state != TaskState::Done && info.size <= SHORT_PAYLOAD;
+        let is_shown = info.size <= SHORT_PAYLOAD;
         if is_shown { view::task::if_kept(task.payload().await) } else { Ok(Value::Null) }
     });
     let payloads = try_join_all(payloads).await?;

@@ -4,3 +4,4 @@ pub(crate) mod action;
 pub(crate) mod filter;
 pub(crate) mod limit;
 pub(crate) mod lookup;
+pub(crate) mod repeat;

@@ -6,9 +6,11 @@
 pub(crate) mod map;
 pub(crate) mod payload;
 pub(crate) mod pool;
+pub(crate) mod retry;
 pub(crate) mod ring;
 pub(crate) mod stream;
 pub(crate) mod task;
+pub(crate) mod timeline;
 pub(crate) mod why;
 
 /// A view with the fields of both.

@@ -75,11 +75,12 @@ pub(crate) fn bulk(result: &BulkResult) -> Value {
     })
 }
 
-/// The details of a task without its data, with up to `most` of its newest checkpoints.
+/// The details of a task without its data, with up to `most` of its newest checkpoints. With 0, none is read or counted.
 #[boxed]
 pub(crate) async fn details(task: &Task, most: usize) -> Result<Value> {
+    let checkpoints = async { if most == 0 { Ok(Vec::new()) } else { task.checkpoints().await } };
     let (info, attempts, why, checkpoints, log) =
-        tokio::try_join!(task.info(), task.attempts(), task.why(), task.checkpoints(), task.logs())?;
+        tokio::try_join!(task.info(), task.attempts(), task.why(), checkpoints, task.logs())?;
     let left_out = checkpoints.len().saturating_sub(most);
     let more = json!({
         "progress": (!info.progress.is_empty()).then(|| payload::show(&info.progress)),
@@ -127,7 +128,7 @@ fn attempt(attempt: &Attempt) -> Value {
     })
 }
 
-fn checkpoint(info: &CheckpointInfo) -> Value {
+pub(super) fn checkpoint(info: &CheckpointInfo) -> Value {
     let took = info.began.zip(info.ended).map(|(start, end)| end.get().saturating_sub(start.get()));
     json!({
         "name": info.name, "kind": info.kind.as_str(), "state": info.state.as_str(),

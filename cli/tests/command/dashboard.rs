@@ -59,6 +59,12 @@ async fn a_read_only_dashboard_refuses_changes() {
     let served = Served::start(&site, "--read-only");
     assert_eq!(served.ask("GET /api/overview", OWN_PAGE).0, 200);
     assert_eq!(served.ask(DELETE_DEAD, OWN_PAGE).0, 403);
+    for verb in ["run-again", "retry", "notify"] {
+        let status = |method| {
+            served.ask(&format!("{method} /api/pool/{verb}?scope=mails&name=mails&id=t.a"), OWN_PAGE).0
+        };
+        assert_eq!(["POST", "GET"].map(status), [403, 404], "{verb}");
+    }
     assert_eq!(found(&site, ""), "abcd");
 }
 
@@ -103,6 +109,7 @@ async fn hidden_payloads_are_neither_sent_nor_searched() {
     let _worker = worker(&pool).await;
     pool.task("t.d").unwrap().result().await.unwrap();
     pool.enqueue_with("unserved", "dora", named("e")).await.unwrap();
+    pool.task("t.e").unwrap().signal("approval", "dora").await.unwrap();
     site.client.map("mails").await.unwrap().set("to", "dora").await.unwrap();
     site.client.stream("mails").await.unwrap().publish("to", "dora").await.unwrap();
     let (open, hiding) = (Served::start(&site, ""), Served::start(&site, "--hide-payloads"));
@@ -111,6 +118,9 @@ async fn hidden_payloads_are_neither_sent_nor_searched() {
     for read in [
         "GET /api/pool/task?id=t.d",
         "GET /api/pool/task?id=t.e",
+        "GET /api/pool/tasks?state=done",
+        "GET /api/pool/timeline?id=t.e",
+        "GET /api/pool/checkpoint?id=t.e&checkpoint=approval",
         "GET /api/map/entries?",
         "GET /api/stream/events?",
     ] {
@@ -120,9 +130,11 @@ async fn hidden_payloads_are_neither_sent_nor_searched() {
             "{read}"
         );
     }
-    for search in
-        ["GET /api/pool/tasks?payload=d", "POST /api/pool/bulk?action=cancel&dry_run=true&payload=d"]
-    {
+    for search in [
+        "GET /api/pool/tasks?payload=d",
+        "GET /api/pool/retry-plans?payload=d",
+        "POST /api/pool/bulk?action=cancel&dry_run=true&payload=d",
+    ] {
         assert_eq!(both(search).map(|(status, _)| status), [200, 400], "{search}");
     }
 }

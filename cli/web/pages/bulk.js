@@ -1,6 +1,7 @@
 // Retrying, running, cancelling and deleting many tasks: count, ask, change, report.
 
 /** @import { Query } from "../api.js" */
+/** @import { Content } from "../dom.js" */
 /** @import { Page } from "../page.js" */
 import { act } from "../api.js";
 import { div, html, update } from "../dom.js";
@@ -9,6 +10,7 @@ import { ask, dialog, submit } from "../forms.js";
 import { go } from "../page.js";
 import { progress } from "../scan.js";
 import { button, facts, fullName } from "../widgets.js";
+import { warningsOfMatching, warningsOfSelected } from "./bulk-plans.js";
 
 /** @typedef {{ verb: string, past: string, states: string[], tone?: string, effect: string }} Change */
 
@@ -20,7 +22,8 @@ export const CHANGES = [
     verb: "retry",
     past: "Retried",
     states: ["dead", "parked", "cancelled"],
-    effect: "They are queued again. A cancelled task begins anew, without its checkpoints.",
+    effect:
+      "They go on from their checkpoints. What has failed runs again, also in their children and parents.",
   },
   {
     verb: "run",
@@ -34,7 +37,7 @@ export const CHANGES = [
     states: [...WAITING, "running"],
     tone: "red",
     effect:
-      "Waiting tasks never start, and running ones are told to stop. Their followers are cancelled too.",
+      "Waiting tasks end, and running ones are told to stop. A kind that compensates undoes its steps first. Their followers are cancelled too, and so are children that are not detached.",
   },
   {
     verb: "delete",
@@ -45,14 +48,18 @@ export const CHANGES = [
   },
 ];
 
-/** @type {(page: Page, change: Change, tasks: number, filter?: Query) => Promise<boolean>} */
-export function confirmChange(page, { verb, effect, tone }, tasks, filter = {}) {
+/** @type {(page: Page, change: Change, tasks: number, filter?: Query, warnings?: Content) => Promise<boolean>} */
+export function confirmChange(page, { verb, effect, tone }, tasks, filter = {}, warnings = null) {
   const conditions = Object.entries({ pool: fullName(page.object), ...filter }).map(([name, value]) => [
     capital(name).replace("_", " "),
     value,
   ]);
   const label = `${capital(verb)} ${counted(tasks, "task")}`;
-  return ask(`${label}?`, [div("card", facts(Object.fromEntries(conditions))), effect], submit(label, tone));
+  return ask(
+    `${label}?`,
+    [div("card", facts(Object.fromEntries(conditions))), effect, warnings],
+    submit(label, tone),
+  );
 }
 
 /**
@@ -96,7 +103,10 @@ export async function changeMatching(page, change, filter) {
   if (!found.isComplete) return;
   if (found.matched === 0) return `There is no task to ${change.verb}`;
   const cascade = { "followers cancelled too": found.followers || null };
-  if (!(await confirmChange(page, change, found.matched, { ...filter, ...cascade }))) return;
+  const asCounted = { ...filter, until: found.until };
+  const warnings = change.verb === "retry" ? await warningsOfMatching(page, asCounted, found.matched) : [];
+  if (!warnings) return;
+  if (!(await confirmChange(page, change, found.matched, { ...filter, ...cascade }, warnings))) return;
   const changing = sweep("Changing tasks", {
     ...query,
     until: found.until,
@@ -107,15 +117,26 @@ export async function changeMatching(page, change, filter) {
   return `${change.past} ${counted(changed, "task")}${skipped}${isComplete ? "" : ", then stopped"}`;
 }
 
+/** The retry of its parent or its child may have taken a task along. @type {(page: Page, change: Change, id: string) => Promise<boolean>} */
+const isUnderWay = (page, { states }, id) =>
+  page.read("pool/task-state", { id }).then(
+    ({ state }) => !states.includes(state),
+    () => false,
+  );
+
 /** @type {(page: Page, change: Change, ids: string[]) => Promise<string | undefined>} */
 export async function changeSelected(page, change, ids) {
-  if (!(await confirmChange(page, change, ids.length))) return;
+  const warnings = change.verb === "retry" ? await warningsOfSelected(page, ids) : [];
+  if (!warnings) return;
+  if (!(await confirmChange(page, change, ids.length, {}, warnings))) return;
   /** @type {string[]} */
   const errors = [];
   for (const id of ids) {
-    await act("pool/task", { ...page.object, action: change.verb, id }).catch((error) =>
-      errors.push(message(error)),
-    );
+    try {
+      await act("pool/task", { ...page.object, action: change.verb, id });
+    } catch (error) {
+      if (change.verb !== "retry" || !(await isUnderWay(page, change, id))) errors.push(message(error));
+    }
   }
   searchAgain(page);
   const report = `${change.past} ${counted(ids.length - errors.length, "task")}`;

@@ -19,8 +19,8 @@ function cure({ type, scope, name, cause, kind, task, schedule, group, state }) 
   if (type === "ring") return ["Open the ring", address("ring")];
   if (group) return ["Open the group", at("stream/group", { group })];
   if (type !== "pool" || cause === "unreadable") return undefined;
-  if (state) return ["Open the errors", at("pool/errors", { kind })];
-  if (cause === "no_worker") return ["Open the tasks", at("pool/tasks", { state: "queued", kind })];
+  if (state || cause === "failing") return ["Open the errors", at("pool/errors", { kind })];
+  if (cause === "no_worker" && kind) return ["Open the tasks", at("pool/tasks", { state: "queued", kind })];
   if (cause === "hung")
     return ["Open the running tasks", at("pool/tasks", { state: "running", sort: "started_at" })];
   if (["key", "running", "schedule_failed", "schedule_missed"].includes(cause) && task)

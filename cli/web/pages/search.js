@@ -70,6 +70,10 @@ export function searchPage(page) {
         state: "dead,parked,retrying",
         error: text,
       }),
+      tasksOfAllPools(page, "Waiting and running tasks with this error", {
+        state: "running,waiting",
+        error: text,
+      }),
       page.live(() => otherSearches(page, text)),
     ],
   ];

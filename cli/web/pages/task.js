@@ -1,24 +1,31 @@
-// One task: why it waits, its data, its checkpoints, its log and each attempt.
+// One task: why it waits, its data, its timeline, its log and each attempt.
 
 /** @import { View } from "../api.js" */
 /** @import { Content } from "../dom.js" */
 /** @import { Page } from "../page.js" */
 import { act } from "../api.js";
-import { div, html, replace, span } from "../dom.js";
+import { div, html, replace, span, update } from "../dom.js";
 import { capital, counted, duration, ownId, relative, utc } from "../format.js";
-import { action, ask, field, payloadField, submit } from "../forms.js";
+import { action } from "../forms.js";
 import { go } from "../page.js";
+import { ENDED_STATES } from "../timeline/entries.js";
 import { badge, card, code, dataBlock, facts, fullName, heading, link, time, whyNotice } from "../widgets.js";
 import { CHANGES, confirmChange } from "./bulk.js";
-import { timeline } from "./checkpoints.js";
+import { editAndRetry, retry, runAgain } from "./retry.js";
+import { Timeline } from "./timeline.js";
 
-/** @type {(page: Page, task: View) => Content} */
-function buttons(page, { id, state, cancelling, payload, checkpoints }) {
+/** @type {(page: Page, task: View, hasCheckpoints: boolean) => Content} */
+function buttons(page, task, hasCheckpoints) {
+  const { id, state, cancelling, payload, why } = task;
+  // A parked task that is cancelling has failed to compensate, and needs a retry.
   const possible = CHANGES.filter(({ verb, states }) =>
-    cancelling ? verb === "delete" : states.includes(state),
+    cancelling && state !== "parked"
+      ? verb === "delete" || (verb === "run" && states.includes(state))
+      : states.includes(state),
   );
   const changes = possible.map((change) => {
     const run = async () => {
+      if (change.verb === "retry") return retry(page, id);
       if (change.tone && !(await confirmChange(page, change, 1, { id }))) return;
       await act("pool/task", { ...page.object, id, action: change.verb });
       if (change.verb === "delete") go(page.address("pool/tasks", { state }));
@@ -26,21 +33,30 @@ function buttons(page, { id, state, cancelling, payload, checkpoints }) {
     };
     return action(change.verb === "run" ? "Run now" : capital(change.verb), run, change.tone ?? "primary");
   });
-  const fields = () => [
-    payloadField("Payload", payload),
-    checkpoints.length > 0 &&
-      field("Forget its checkpoints, which were made with the old payload", "forget_all", {
-        type: "checkbox",
-        value: "true",
-      }),
-  ];
-  const edit = () =>
-    ask("Retry with another payload", fields(), submit("Retry"), (values) =>
-      act("pool/retry-with", { ...page.object, id, ...values }),
-    );
   const isEditable = typeof payload === "string" && possible.some(({ verb }) => verb === "retry");
-  return [isEditable && action("Edit and retry", edit), changes];
+  const hasFailingStep = state === "waiting" && why.cause === "backoff";
+  return [
+    ENDED_STATES.includes(state) &&
+      payload !== null &&
+      !isOfDeadLetter(task) &&
+      action("Run again", () => runAgain(page, id)),
+    isEditable && action("Edit and retry", () => editAndRetry(page, task, hasCheckpoints)),
+    hasFailingStep && action("Retry now", () => retry(page, id), "primary"),
+    changes,
+  ];
 }
+
+/** Whether `on_dead` has added it. @type {(task: View) => boolean} */
+const isOfDeadLetter = ({ id, parent }) => id.startsWith(`${parent}@dead-`);
+
+/** @type {(page: Page, task: View) => Content} */
+const origin = (page, task) =>
+  task.parent &&
+  span(
+    "muted",
+    isOfDeadLetter(task) ? "for the dead letter " : "child of ",
+    link(page.address("pool/task", { id: task.parent }), ownId(task.parent)),
+  );
 
 /** A link to where the cause can be removed. @type {(page: Page, why: View) => Content} */
 function nextStep(page, { cause, subject }) {
@@ -106,6 +122,8 @@ function logCard({ log, log_dropped }) {
 export function taskPage(page) {
   const { id } = page.query;
   const cards = div("region");
+  const summary = div("region");
+  const timeline = new Timeline(page);
   let known = { mark: "", data: {} };
   /** @param {View} task */
   const withData = async (task) => {
@@ -115,6 +133,11 @@ export function taskPage(page) {
       known = { mark, data };
       replace(
         cards,
+        data.payload === null &&
+          card(
+            "Payload",
+            div("empty", "Its input and its steps are not kept: see keep_record_bytes of the workers."),
+          ),
         ["payload", "headers", "result"].map((name) => dataCard(name, data[name])),
       );
     }
@@ -122,26 +145,29 @@ export function taskPage(page) {
   };
   const state = page.live(async () => {
     /** @type {View} */
-    const task = await withData(await page.read("pool/task", { id, without_data: true }));
+    const task = await withData(await page.read("pool/task-state", { id }));
+    await timeline.refresh(task);
     const above = [
       link(page.address("pool"), fullName(page.object)),
       " / ",
       link(page.address("pool/tasks", { state: task.state }), `${task.state} tasks`),
     ];
     const attempts = task.attempts.toReversed().map(attemptBlock);
-    return [
-      heading(above, ownId(task.id), badge(task.state), buttons(page, task)),
-      div("region", task.why.cause !== "nothing" && whyNotice(task.why, nextStep(page, task.why))),
+    const noAttempt = task.starts > 0 ? "None has failed." : "It has not started.";
+    update(
+      summary,
       div(
         "columns",
         card("Details", details(page, task)),
-        card(
-          "Attempts",
-          attempts.length > 0 ? div("padded stack", attempts) : div("empty", "It has not started."),
-        ),
+        card("Attempts", attempts.length > 0 ? div("padded stack", attempts) : div("empty", noAttempt)),
       ),
-      div("region", dataCard("progress", task.progress), logCard(task), timeline(page, task)),
+      div("region", dataCard("progress", task.progress), logCard(task)),
+    );
+    const badges = [badge(task.state), task.cancelling && badge("cancelling"), origin(page, task)];
+    return [
+      heading(above, ownId(task.id), badges, buttons(page, task, timeline.hasCheckpoints)),
+      div("region", task.why.cause !== "nothing" && whyNotice(task.why, nextStep(page, task.why))),
     ];
   });
-  return [state, div("columns", cards)];
+  return [state, timeline.element, summary, div("columns", cards)];
 }

@@ -13,6 +13,7 @@ import { Scan } from "../scan.js";
 import { badge, code, dataText, link, table, time } from "../widgets.js";
 import { CHANGES, changeMatching, changeSelected } from "./bulk.js";
 import { poolHeading, stateTiles } from "./pool.js";
+import { Waits } from "./waits.js";
 
 /** These fields are always shown, */
 const FIELDS = { error: "In the error", kind: "Kind", tenant: "Tenant" };
@@ -133,7 +134,10 @@ function bulkButtons(page, filter, selected) {
         action(`${capital(verb)} ${ids.length} selected`, () => changeSelected(page, change, ids), tone)
       );
     }
-    const fits = filter.state ? states.includes(String(filter.state)) : verb === "retry" || verb === "cancel";
+    const listed = String(filter.state).split(",");
+    const fits = filter.state
+      ? listed.every((state) => states.includes(state))
+      : verb === "retry" || verb === "cancel";
     return fits && action(`${capital(verb)} all matching`, () => changeMatching(page, change, filter), tone);
   });
 }
@@ -144,6 +148,7 @@ export function tasksPage(page) {
     ["state", ...Object.keys({ ...FIELDS, ...MORE_FIELDS })].map((name) => [name, page.query[name]]),
   );
   const results = html("section", { class: "card", "aria-label": "Tasks" });
+  const waits = new Waits(page, results);
   /** @type {Set<View>} */
   const selected = new Set();
   const checkbox = (/** @type {View} */ task) => {
@@ -188,9 +193,10 @@ export function tasksPage(page) {
       results,
       div("card-head row spread", scan.status(), div("row", controls())),
       notes.map((note) => note && div("padded muted", `${capital(note)}.`)),
-      table(sorted(scan.rows, sort), [["", checkbox, "check"], ...columns], none),
+      table(sorted(scan.rows, sort), [["", checkbox, "check"], ...columns, waits.column], none),
       scan.footer(),
     );
+    waits.fill();
   };
   const scan = new Scan("tasks", (cursor) => page.read("pool/tasks", { ...filter, cursor }), draw);
   search.oninput = draw;
