@@ -64,7 +64,7 @@ func (c *Client) Status() ClientStatus {
 // All open clients of the process share this clock, so run tests that move it one at a time. A store that is opened
 // later begins with the true time.
 //
-// Errors: [ErrInvalid] if the client was not opened with "memory://?clock=test".
+// Errors: [ErrInvalid] if the client was not opened with "clock=test".
 // Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 5 s of real time for each run
 // of a task. For a resident, and for a task with a TimeLimit before its first checkpoint, that is 0.2 s.
 func (c *Client) Advance(ctx context.Context, by time.Duration) error {
@@ -1417,8 +1417,8 @@ func (p *Pool[T]) Find(ctx context.Context, options FindOptions) (TaskPage, erro
 	return do(ctx, p.handle, "pool.find", readTaskPage, options.record())
 }
 
-// ErrorGroups groups the dead, parked and retrying tasks by their kind, their state and their error. The largest group
-// is first.
+// ErrorGroups groups tasks by their kind, their state and the cause of their error. They are dead, parked or retrying,
+// or have a step that fails. The largest group is first.
 //
 // Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: it reads all these tasks with their errors: four round trips for each 250.
@@ -3381,7 +3381,7 @@ func (k TaskKind[P, R]) Dispatch(ctx context.Context, pool *Pool[any], key strin
 }
 
 // EnqueueAndNotify does [Pool.EnqueueAndNotify] for this kind. The task has the type of the result: for its payload, use [Pool.Task].
-func (k TaskKind[P, R]) EnqueueAndNotify(ctx context.Context, pool *Pool[any], payload P, name string, message P, options ...TaskOption) (*Task[R], error) {
+func (k TaskKind[P, R]) EnqueueAndNotify(ctx context.Context, pool *Pool[any], payload P, name string, message any, options ...TaskOption) (*Task[R], error) {
 	task, err := pool.EnqueueAndNotify(ctx, k.Name, payload, name, message, options...)
 	if err != nil {
 		return nil, err
@@ -3778,9 +3778,9 @@ type CodecOption interface {
 //
 // The URL can have parameters after "?": "timeout" (of each call, such as "5s"), "max_value" (in bytes) and "log_len";
 // for SQLite also "sync" and "create"; for Postgres also "schema", "migrate" and "listen_url"; for Redis also "prefix"
-// and "connect_timeout"; for "rediss" also "ca", "cert" and "key"; for memory also "clock=test", see Advance. User,
-// password and parameters can be given as options instead. With "confirm=replica" a write returns when a replica has
-// it.
+// and "connect_timeout"; for "rediss" also "ca", "cert" and "key"; for memory and Postgres also "clock=test", see
+// Advance. User, password and parameters can be given as options instead. With "confirm=replica" a write returns when a
+// replica has it.
 //
 // Errors: [ErrInvalid] for a bad URL, an unknown parameter or a refused login; [ErrUnavailable] or [ErrTimeout] if the
 // engine does not answer in time.

@@ -49,7 +49,7 @@ func (e *Error) Error() string {
 // Is makes [errors.Is] find the kind.
 func (e *Error) Is(target error) bool { return target == e.Kind }
 
-// Unwrap is the cause: the error of a context or codec, or what the core says was behind it.
+// Unwrap is the cause: the error of a context, a codec or a retried step, or what the core says was behind it.
 func (e *Error) Unwrap() error { return e.cause }
 
 // readError reads a packed error; nil for none.

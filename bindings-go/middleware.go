@@ -22,8 +22,8 @@ type EnqueueNext func(ctx context.Context, options ...TaskOption) error
 
 // Middleware runs around the calls of a pool: see [Pool.With]. Either field may be nil.
 type Middleware[T any] struct {
-	// Enqueue runs around Enqueue, EnqueueMany, EnqueueBatch, EnqueueBatchWith, [Job.Enqueue] and [Job.Start], which [Job.Call]
-	// begins with. It also runs around EnqueueStatement, and then ends before the statement is run.
+	// Enqueue runs around Enqueue, EnqueueMany, EnqueueBatch, EnqueueBatchWith, EnqueueAndNotify, [Job.Enqueue] and [Job.Start],
+	// which [Job.Call] begins with. It also runs around EnqueueStatement, and then ends before the statement is run.
 	// Call next to add the tasks, or return an error to refuse them. If it returns nil, the caller gets the outcome
 	// of the last call of next.
 	Enqueue func(ctx context.Context, request EnqueueRequest[T], next EnqueueNext) error

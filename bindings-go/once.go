@@ -4,6 +4,7 @@ package ponos
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 )
@@ -28,7 +29,7 @@ func Once[R, T any](ctx context.Context, job *Job[T], name string, run func(cont
 // OnceRetried is [Once], but after an error only run is retried, up to so many times, with the pauses of the task. Then the
 // last error is stored. Each run gets it, so the handler can undo earlier steps.
 //
-// Errors: [ErrConflict] with the text of the stored error; otherwise as [Once].
+// Errors: [ErrConflict] that wraps a copy of the stored error, for [errors.Is] and [errors.As]; otherwise as [Once].
 func OnceRetried[R, T any](ctx context.Context, job *Job[T], name string, retries int, run func(context.Context) (R, error)) (R, error) {
 	return OnceWithin(ctx, job, name, OnceOptions{Retries: &retries}, run)
 }
@@ -39,11 +40,21 @@ type OnceOptions struct {
 	Timeout *time.Duration
 	// Retries: how often the function is retried, as by [OnceRetried]. Default: its error is returned.
 	Retries *int
+	// RetryAfter: the pause before the first of its Retries. It doubles with each failure. Default: that of the task, or 1 s
+	// with RetryAfterMax.
+	RetryAfter time.Duration
+	// RetryAfterMax: the longest pause between its Retries. Default: that of the task, or 5 min with RetryAfter.
+	RetryAfterMax time.Duration
+	// RetryIf: whether an error of the function gets its Retries. If not, it is stored at once. A Timeout always gets them.
+	// Default: each error does.
+	RetryIf func(error) bool
 }
 
-// OnceWithin is [Once] with a time-out for each try, which is the deadline of run's context. It waits until run returns.
+// OnceWithin is [Once] with a retry policy, or a time-out for each try. That is the deadline of run's context: the call
+// waits until run returns.
 //
-// Errors: [ErrTimeout] in place of an error that run returns after that deadline; otherwise as [Once] and [OnceRetried].
+// Errors: [ErrTimeout] in place of an error that run returns after that deadline; [ErrInvalid] for a policy without
+// Retries; otherwise as [Once] and [OnceRetried].
 func OnceWithin[R, T any](ctx context.Context, job *Job[T], name string, options OnceOptions, run func(context.Context) (R, error)) (R, error) {
 	result, err := onceCall[R]{Job[R]{codedAs[R](job.coded)}, name, run, options}.result(ctx)
 	job.handle.noteError(name, err)
@@ -59,6 +70,9 @@ type onceCall[R any] struct {
 }
 
 func (o onceCall[R]) result(ctx context.Context) (R, error) {
+	if err := o.setPolicy(); err != nil {
+		return *new(R), err
+	}
 	for isStored := false; !isStored; {
 		hasToRun, err := o.begin(ctx)
 		if err != nil {
@@ -74,6 +88,24 @@ func (o onceCall[R]) result(ctx context.Context) (R, error) {
 	return o.job.Recall(o.name)
 }
 
+func (o onceCall[R]) setPolicy() error {
+	if o.RetryAfter == 0 && o.RetryAfterMax == 0 && o.RetryIf == nil {
+		return nil
+	}
+	return tell(context.Background(), o.job.handle, "job.set_backoff", o.name, pointee(o.Retries), unless(o.RetryAfter, 0), unless(o.RetryAfterMax, 0))
+}
+
+// addCause gives a copy also to the run in which the function has failed, so that all runs see the same.
+func (o onceCall[R]) addCause(err error) {
+	var conflict *Error
+	if !errors.As(err, &conflict) || conflict.Kind != ErrConflict {
+		return
+	}
+	if detail, _ := do(context.Background(), o.job.handle, "job.stored_error", (*answer).text, o.name); detail != "" {
+		conflict.cause = restoreError(detail)
+	}
+}
+
 // begin fails with the error that an earlier run has gone past.
 func (o onceCall[R]) begin(ctx context.Context) (hasToRun bool, _ error) {
 	// The pause before a retry is a wait.
@@ -84,6 +116,7 @@ func (o onceCall[R]) begin(ctx context.Context) (hasToRun bool, _ error) {
 	limit := SignalOptions{Timeout: o.Timeout}
 	start, err := do(ctx, o.job.handle, "job.once", all((*answer).text), o.name, pointee(o.Retries), limit.record())
 	if err != nil {
+		o.addCause(err)
 		return false, err
 	}
 	if action := start[0]; action != "raise" {
@@ -118,6 +151,8 @@ func (o onceCall[R]) try(ctx context.Context) (isStored bool, _ error) {
 	outcome, data, detail := o.outcome(result, failure)
 	if failure != nil && o.Timeout != nil && limited.Err() != nil {
 		outcome = "timed_out"
+	} else if failure != nil && o.RetryIf != nil && !o.RetryIf(failure) {
+		outcome = "failed_for_good"
 	}
 	isTold = true
 	// Work that is done is stored even if its caller has lost interest.

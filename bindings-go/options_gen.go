@@ -309,47 +309,6 @@ func (o KeepOptions) record() *record {
 	return given
 }
 
-// KindOptions: defaults for the tasks of a kind, whichever program adds them. The options of a task come first.
-type KindOptions struct {
-
-	// Retries: how often a task is retried after a failure. Default: 5.
-	Retries int
-	// RetryAfter: the pause after the first failure. Default: 1 s.
-	RetryAfter time.Duration
-	// TimeLimit: how long one attempt may run. Default: no limit.
-	TimeLimit time.Duration
-	// KeepResult: whether results are kept. Default: yes.
-	KeepResult bool
-	// KeepCheckpoints: the checkpoints of a task stay when it is done or cancelled, for as long as the task is kept.
-	KeepCheckpoints bool
-	// CancelOnStop: the handler of a resident is cancelled as soon as the resident is stopped or moves, and has the Grace
-	// to clean up. One that receives messages gets its last ones first. Whatever it returns then, a stopped resident is
-	// done, and one that moves starts elsewhere.
-	CancelOnStop bool
-	// RetryAfterMax: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
-	RetryAfterMax time.Duration
-	// Compensates: a cancel or an expiry reaches the handler as a [ErrConflict] of its waits, or of its next step. It may
-	// then run more steps, to undo earlier ones. The task ends when the handler returns, or fails with that error.
-	Compensates bool
-	// OnDead: the kind of a task that is added for each dead letter, with its payload, version, tenant and headers. Empty
-	// text ends that. Default: what a worker has stored before.
-	OnDead *string
-}
-
-func (o KindOptions) record() *record {
-	given := new(record)
-	given.add("retries", unless(o.Retries, 0))
-	given.add("retry_after", unless(o.RetryAfter, 0))
-	given.add("time_limit", unless(o.TimeLimit, 0))
-	given.add("keep_result", unless(o.KeepResult, false))
-	given.add("keep_checkpoints", unless(o.KeepCheckpoints, false))
-	given.add("cancel_on_stop", unless(o.CancelOnStop, false))
-	given.add("retry_after_max", unless(o.RetryAfterMax, 0))
-	given.add("compensates", unless(o.Compensates, false))
-	given.add("on_dead", pointee(o.OnDead))
-	return given
-}
-
 // LimiterOptions: options of a rate limiter.
 type LimiterOptions struct {
 

@@ -30,8 +30,9 @@ func readHeader(a *answer) HeaderField {
 // kindDefaults is a kind and its options.
 type kindDefaults []any
 
-// Defaults gives the tasks of a kind [Retries], [RetryAfter], [TimeLimit], [KeepResult], [KeepCheckpoints] and
-// [CancelOnStop]. They apply whichever program adds a task, unless it gives its own. Work refuses other options.
+// Defaults gives the tasks of a kind [Retries], [RetryAfter], [RetryAfterMax], [TimeLimit], [KeepResult], [KeepCheckpoints],
+// [CancelOnStop], [Compensates] and [OnDead]. They apply whichever program adds a task, unless it gives its own.
+// Work refuses other options.
 func Defaults(kind string, options ...TaskOption) WorkOption {
 	return option{"defaults", kindDefaults{kind, named(options)}}
 }
@@ -44,6 +45,15 @@ func KeepCheckpoints() TaskOption { return option{"keep_checkpoints", true} }
 // the [Grace]. A handler that calls [Job.Receive] gets its last messages first. It then has the grace to clean up. Whatever
 // it returns, a stopped resident is done, and one that moves starts elsewhere. Only [Defaults] takes it.
 func CancelOnStop() TaskOption { return option{"cancel_on_stop", true} }
+
+// Compensates makes a cancel or an expiry reach the handler as an [ErrConflict] of its waits, or of its next step: see
+// [Job.CancelCause]. Its context goes on, so it may run more steps, to undo earlier ones. The task ends when the handler
+// returns a result or that error. Only [Defaults] takes it.
+func Compensates() TaskOption { return option{"compensates", true} }
+
+// OnDead adds a task of this kind for each dead letter, with its payload, version, tenant and headers: see [Job.DeadLetter].
+// Empty text ends that. Default: what a worker has stored before. Only [Defaults] takes it.
+func OnDead(kind string) TaskOption { return option{"on_dead", kind} }
 
 // packPayloads encodes a payload for each key.
 func packPayloads[T any](payloads map[string]T, encode func(T) ([]byte, error)) (pairs list, _ error) {
@@ -107,6 +117,12 @@ func (c coded[T]) work(ctx context.Context, op string, handlers map[string]TaskH
 		return &Worker{attend(ctx, newHandle(a.handle(), c.named), "worker", job, run)}
 	}
 	return do(ctx, c.handle, op, read, listed(slices.Collect(maps.Keys(handlers))), options)
+}
+
+// passesCancelOn is whether a handler that ends with this error has only compensated.
+func (j *Job[T]) passesCancelOn(failure error) bool {
+	passes, _ := do(context.Background(), j.handle, "job.passes_cancel_on", (*answer).flag, storable(failure))
+	return passes
 }
 
 // inputs are the operations that read what another program has given a task.

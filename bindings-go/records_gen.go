@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "00516ebdc69359ee"
+var schema = "96f2318c1fd6f744"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -1575,7 +1575,7 @@ func readRedriven(a *answer) (r Redriven) {
 	return r
 }
 
-// ResumePlan is what a [resume](Task::resume_with) would do, by the names of checkpoints.
+// ResumePlan is what a [resume](super::Task::resume_with) would do, by the names of checkpoints.
 type ResumePlan struct {
 	// Retried: the steps and children that have failed, and run again.
 	Retried []string

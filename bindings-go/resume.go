@@ -4,9 +4,13 @@ package ponos
 
 import "context"
 
-// Resume starts it again after it was given up, parked or cancelled, with all its retries. It keeps its checkpoints, unless it was cancelled.
+// Resume starts it again after it was given up, parked or cancelled, with all its retries.
+// With a failing step it may also be [TaskWaiting].
 //
-// Errors: [ErrConflict] in another state.
+// Only what has failed runs again, down through its children. Then parents that have failed with it go on too. An error stays
+// if the handler has begun other steps after it. A cancelled task whose record is not kept begins anew.
+//
+// Errors: [ErrConflict] in another state, and after a compensation.
 func (t *Task[T]) Resume(ctx context.Context) error {
 	return t.ResumeForgetting(ctx, ResumeOptions{})
 }

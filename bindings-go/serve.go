@@ -106,7 +106,12 @@ func (h *handling) call(ctx context.Context, number uint64, given fmt.Stringer, 
 		}
 		if err == nil {
 			failure = nil
-		} else if failure = storable(err); ctx.Err() == nil {
+			return
+		}
+		failure = storable(err)
+		job, isJob := given.(interface{ passesCancelOn(error) bool })
+		isCanceled := ctx.Err() != nil || isJob && job.passesCancelOn(err)
+		if !isCanceled {
 			slog.Default().Error("ponos: a handler failed", "given", given.String(), "error", err)
 		}
 	}()

@@ -10,12 +10,15 @@ import (
 // Wait is [Job.Wait] for a signal with a type of its own. It returns false if the timeout is over first; [Forever] sets
 // no limit. If S is not the type of the pool, the signal is read as JSON.
 func Wait[S, T any](ctx context.Context, job *Job[T], name string, timeout time.Duration) (S, bool, error) {
-	var options SignalOptions
-	if timeout != Forever {
-		options.Timeout = &timeout
-	}
 	typed := Job[S]{codedAs[S](job.coded)}
-	return typed.Wait(ctx, name, options)
+	return typed.Wait(ctx, name, waitingAtMost(timeout))
+}
+
+func waitingAtMost(timeout time.Duration) SignalOptions {
+	if timeout == Forever {
+		return SignalOptions{}
+	}
+	return SignalOptions{Timeout: &timeout}
 }
 
 // Signal is [Task.Signal] for a value with a type of its own. If S is not the type of the task, it is sent as JSON.

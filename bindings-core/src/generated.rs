@@ -810,6 +810,12 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "job.cancel_cause" => {
             &Operation { name: "job.cancel_cause", writes: false, local: true, begin: job_cancel_cause }
         }
+        "job.passes_cancel_on" => &Operation {
+            name: "job.passes_cancel_on",
+            writes: false,
+            local: true,
+            begin: job_passes_cancel_on,
+        },
         "job.set_backoff" => {
             &Operation { name: "job.set_backoff", writes: false, local: true, begin: job_set_backoff }
         }
@@ -2969,11 +2975,19 @@ fn job_cancel_cause(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(Begun::Ready(on.cancel_cause()?.into()))
 }
 
+fn job_passes_cancel_on(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let error = args.take("the error")?;
+    Ok(Begun::Ready(on.passes_cancel_on(error)?.into()))
+}
+
 fn job_set_backoff(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
-    let options = args.options()?;
-    Ok(Begun::Ready(on.set_backoff(name, options)?.into()))
+    let retries = args.take("the retries")?;
+    let retry_after = args.take("retry_after")?;
+    let retry_after_max = args.take("retry_after_max")?;
+    Ok(Begun::Ready(on.set_backoff(name, retries, retry_after, retry_after_max)?.into()))
 }
 
 fn job_stored_error(on: &Object, args: &mut Args) -> Result<Begun> {

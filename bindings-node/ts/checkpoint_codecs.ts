@@ -3,7 +3,7 @@
 import { type Codec, forms, Values, valuesOf } from "./codec.js";
 import type { Content } from "./packed.js";
 
-/** How the value of a checkpoint or a signal is written and read. */
+/** How the value of a checkpoint, a signal or a message is written and read. */
 export interface CheckpointOptions<V> {
   /** Default: the codec of the pool, which takes any JSON if it is one for JSON. */
   codec?: Codec<V> | undefined;

@@ -18,9 +18,9 @@ export interface EnqueueRequest<T> {
 /** The part of a {@link Middleware} that runs where tasks are added. */
 export interface EnqueueMiddleware<T> {
   /**
-   * Runs around `enqueue`, `enqueueMany`, `enqueueBatch`, `enqueueBatchWith`, `job.enqueue` and `job.start`, which `job.call`
-   * begins with. Call `next` to add the tasks, with other options if you like, or throw to refuse them. The caller gets the
-   * outcome of the last call of `next`.
+   * Runs around `enqueue`, `enqueueMany`, `enqueueBatch`, `enqueueBatchWith`, `enqueueAndNotify`, `job.enqueue` and `job.start`,
+   * which `job.call` begins with. Call `next` to add the tasks, with other options if you like, or throw to refuse them.
+   * The caller gets the outcome of the last call of `next`.
    *
    * It also runs around `enqueueStatement`, which `enqueueIn` begins with. It then ends before the statement is run.
    */

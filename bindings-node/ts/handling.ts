@@ -110,6 +110,10 @@ function cannotRead(job: Job<unknown>, failure: unknown): boolean {
   }
 }
 
+function passesCancelOn(given: object, error: unknown): boolean {
+  return given instanceof Job && read<boolean>(given[NATIVE], "job.passes_cancel_on", [described(error)]);
+}
+
 /** How many handlers are called at once at most. */
 const BATCH = 256;
 
@@ -212,7 +216,8 @@ export abstract class Handled extends Held<unknown> {
       if (given instanceof Job) blame(given[NATIVE], error);
       if (given instanceof Job && cannotRead(asHandled(given), error)) given.decline(described(error));
       // A handler that was stopped may fail. An exception of `onError` is printed, and the other handlers continue.
-      const told = async () => stop.signal.aborted || this.#onError(error, given as never);
+      const told = async () =>
+        stop.signal.aborted || passesCancelOn(given, error) || this.#onError(error, given as never);
       told().catch((fault) => print("onError", fault));
     }
     if (this.#running.delete(number)) this.#end(end);

@@ -24,8 +24,8 @@ type Start = ["run"] | ["return"] | ["raise", json: string, conflict: string];
 /** Options of {@link Job.once}. */
 export interface OnceOptions<R> extends CheckpointOptions<R> {
   /**
-   * After an error only this function is retried, up to so many times, with the pauses of the task. Then the last error is
-   * stored: each run gets it as `conflict`, so the handler can undo earlier steps. Default: an error fails the attempt.
+   * After an error only this function is retried, up to so many times. Then the last error is stored: each run gets a `conflict`
+   * with a copy of it as its `cause`, so the handler can undo earlier steps. Default: an error fails the attempt.
    */
   retries?: number | undefined;
   /**
@@ -33,6 +33,15 @@ export interface OnceOptions<R> extends CheckpointOptions<R> {
    * is ignored. Default: no limit.
    */
   timeoutMs?: number | undefined;
+  /** The pause before the first of its `retries`. It doubles with each failure. Default: that of the task, or 1 s with `retryAfterMaxMs`. */
+  retryAfterMs?: number | undefined;
+  /** The longest pause between its `retries`. Default: that of the task, or 5 min with `retryAfterMs`. */
+  retryAfterMaxMs?: number | undefined;
+  /**
+   * Whether an error of the function gets its `retries`. If not, it is stored at once. The end of `timeoutMs` always gets them.
+   * Default: each error does.
+   */
+  retryIf?: ((error: unknown) => boolean | Promise<boolean>) | undefined;
 }
 
 /** @internal Exactly one call tells the core how each call of `run` has ended: until then the task cannot be suspended. */
@@ -43,33 +52,66 @@ export async function runOnce<R>(
   run: () => R | Promise<R>,
   options: OnceOptions<R> = {},
 ): Promise<R> {
-  const { retries, timeoutMs, codec, ...others } = checked(options);
+  const { retries, retryAfterMs, retryAfterMaxMs, retryIf, timeoutMs, codec, ...others } = checked(options);
   const [unknown] = Object.keys(others);
   if (unknown !== undefined)
-    throw new TypeError(`once takes retries, timeoutMs and codec, not ${show(unknown)}`);
+    throw new TypeError(
+      `once takes retries, retryAfterMs, retryAfterMaxMs, retryIf, timeoutMs and codec, not ${show(unknown)}`,
+    );
   if (typeof run !== "function")
     throw new TypeError(`once takes a function, not ${show(run)}: write () => f()`);
-  refuseDate(timeoutMs);
+  if (isGiven(retryIf) && typeof retryIf !== "function")
+    throw new TypeError(`retryIf is a function, not ${show(retryIf)}`);
+  [timeoutMs, retryAfterMs, retryAfterMaxMs].forEach(refuseDate);
+  if ([retryAfterMs, retryAfterMaxMs, retryIf].some(isGiven))
+    read(job, "job.set_backoff", [name, retries, retryAfterMs, retryAfterMaxMs]);
   const values = checkpointValues(pool, codec);
   try {
     while (hasToRun(job, await call<Start>(job, "job.once", [name, retries, [timeoutMs]]))) {
       let result: R | typeof TIMED_OUT;
       try {
-        result = await (timeoutMs === undefined || timeoutMs === null
-          ? run()
-          : within(Number(timeoutMs), run));
+        result = await (isGiven(timeoutMs) ? within(Number(timeoutMs), run) : run());
       } catch (error) {
-        const next = await call(job, "job.end_once", [name, "failed", described(error), storeError(error)]);
+        const [outcome, failure] = retryIf ? await judged(error, retryIf) : ["failed", error];
+        const next = await call(job, "job.end_once", [
+          name,
+          outcome,
+          described(failure),
+          storeError(failure),
+        ]);
         if (next === "raise") throw error;
         continue;
       }
       if ((await call(job, "job.end_once", [name, ...outcomeOf(values, result)])) === "return") break;
     }
   } catch (error) {
+    addCause(job, name, error);
     noteError(job, error, name);
     throw error;
   }
   return decodeCheckpoint(values, read<Content>(job, "job.recall", [name])) as R;
+}
+
+const isGiven = (option: unknown): boolean => option !== undefined && option !== null;
+
+async function judged(
+  error: unknown,
+  retryIf: (error: unknown) => unknown,
+): Promise<[outcome: string, failure: unknown]> {
+  try {
+    return [(await retryIf(error)) ? "failed" : "failed_for_good", error];
+  } catch (mistake) {
+    // As the error of this try, it is logged and replayed.
+    return ["failed", mistake];
+  }
+}
+
+/** The run in which the function has failed gets a copy too, so that all runs see the same. */
+function addCause(job: Handle, name: string, error: unknown): void {
+  if (!(error instanceof PonosError) || error.kind !== "conflict") return;
+  const value = restoreError(read(job, "job.stored_error", [name]), () => undefined);
+  if (value !== undefined)
+    Object.defineProperty(error, "cause", { value, writable: true, configurable: true });
 }
 
 /** Throws the error that an earlier run has gone past. */

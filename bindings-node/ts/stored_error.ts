@@ -41,7 +41,7 @@ export function storeError(thrown: unknown): string | undefined {
 }
 
 /** @internal The copy, or `fallback` if another language has stored the error. */
-export function restoreError(json: string, fallback: () => Error): unknown {
+export function restoreError(json: string, fallback: () => Error | undefined): unknown {
   try {
     const { node } = JSON.parse(json);
     return node === undefined ? fallback() : restore(node);

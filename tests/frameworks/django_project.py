@@ -23,6 +23,7 @@ def backend(pool, **options):
 
 TASKS["default"]["OPTIONS"]["tasks"] |= {
     "shop.tasks.third_time_lucky": {"retries": 2, "retry_after": 0.01},
+    "shop.tasks.doomed": {"retries": 20, "retry_after": 0.01, "retry_after_max": 0.01, "on_dead": "shop.tasks.mourn"},
     "shop.tasks.returns_a_set": {"retries": 2},
 }
 TASKS["threads"] = backend("threads")

@@ -45,6 +45,16 @@ def third_time_lucky(context):
 
 
 @task
+def doomed(file):
+    raise ValueError(file)
+
+
+@task
+def mourn(file):
+    Path(file).touch()
+
+
+@task
 def returns_a_set():
     return {1}
 

@@ -125,6 +125,12 @@ def test_retries_show_in_the_context_and_in_the_result(project, tasks):
     assert signals_of(project, result) == ["started RUNNING"] * 3 + ["finished SUCCESSFUL"]
 
 
+def test_the_task_of_on_dead_gets_the_arguments_of_the_failed_one(tasks, tmp_path):
+    file = tmp_path / "mourned"
+    tasks.doomed.enqueue(str(file))
+    until(file.exists)
+
+
 def test_a_return_value_that_is_not_json_fails_without_a_retry(tasks):
     result = reaches(tasks.returns_a_set.enqueue(), "FAILED")
     assert (result.attempts, [each.exception_class for each in result.errors]) == (1, [TypeError])

@@ -54,7 +54,7 @@
 //! | | `suspends` | a durable wait, whose first argument is its name: the binding reports the branches around it, and notes its error |
 //! | | `middleware` | its handlers run inside the middleware of the object |
 //! | | `basis_of = "once"` | the object gets this composite method, whose code is in the templates |
-//! | | `kotlin_last = "lease"` | options of `serve` that a release lacked, oldest first: they follow its parameters, which keep their positions |
+//! | | `kotlin_last = "lease"` | options that a release lacked, oldest first: they follow its parameters, which keep their positions |
 //! | object | `uncoded` | has no codec, and so no type parameter |
 //! | | `calls_handlers` | calls handlers of the program until it is closed |
 //! | | `scoped` | its operations that open objects belong to the class `Scope`, which it extends |

@@ -428,7 +428,7 @@ impl Pool {
     }
 
     /// Adds tasks as `enqueue_batch` does, with options of its own for the last one.
-    #[cfg_attr(apigen, adds_work)]
+    #[cfg_attr(apigen, adds_work, kotlin_last = "retry_after_max detached")]
     pub async fn enqueue_batch_with(
         self,
         kind: String,
@@ -546,6 +546,7 @@ impl Pool {
     /// *Errors*: `Invalid` without `cron` and `every`, for an invalid expression, or for an unknown `zone`; `Conflict` if it has a higher
     /// `schedule_version`. *Consistency*: it adds tasks while there is a
     /// worker. *Cost*: one round trip, and four for each task.
+    #[cfg_attr(apigen, kotlin_last = "retry_after_max detached")]
     pub async fn schedule(
         self,
         name: String,
@@ -752,7 +753,7 @@ impl Pool {
     /// *Errors*: `Invalid` without handlers; `Closed`, `Timeout`, `Unavailable`. *Consistency*: at least once: the tasks of a killed program
     /// run elsewhere after the lease. *Cost*: some round trips to join; an idle worker sends about one command a second. It holds only
     /// the tasks that it runs.
-    #[cfg_attr(apigen, middleware)]
+    #[cfg_attr(apigen, middleware, kotlin_last = "keep_record_bytes")]
     pub async fn work(self, kinds: Vec<String>, options: WorkOptions) -> Result<Worker> {
         let kinds = options.served(kinds)?;
         let worker = self.0.work_hosted(kinds, options.core()).await?;

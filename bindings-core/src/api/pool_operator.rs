@@ -166,7 +166,8 @@ impl Pool {
         self.0.find(&filter, options.max.unwrap_or(100)).await.map(TaskPage::new)
     }
 
-    /// Groups the dead, parked and retrying tasks by their kind, their state and their error. The largest group is first.
+    /// Groups tasks by their kind, their state and the cause of their error. They are dead, parked or retrying, or have a step that fails.
+    /// The largest group is first.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: it reads all these tasks with their errors: four round trips for each 250.
     pub async fn error_groups(self, options: ErrorGroupOptions) -> Result<Vec<ErrorGroup>> {

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use ponos::Result;
 use ponos::pool::ResumePlan;
+use ponos::{Error, Result};
 
 use super::pool::backoff;
-use super::{Job, KindOptions, Pool, ResumeOptions, SignalOptions, Task, TaskInfo, TaskOptions};
+use super::{Job, Pool, ResumeOptions, SignalOptions, Task, TaskInfo, TaskOptions};
 use crate::args::Value;
 use crate::error_detail;
 
@@ -46,10 +46,27 @@ impl Job {
         Ok(self.0.job()?.cancel_cause().unwrap_or_default().to_owned())
     }
 
-    /// Gives the function of this name the pauses of these options, in place of those of its task.
+    /// Whether a handler that ends with the error of this text only passes its cancel on. That is no failure to log.
     #[doc(hidden)]
-    pub fn set_backoff(&self, name: String, options: KindOptions) -> Result<()> {
-        self.0.job()?.set_backoff(&name, backoff(options.retry_after, options.retry_after_max)?);
+    pub fn passes_cancel_on(&self, error: String) -> Result<bool> {
+        Ok(self.0.job().is_ok_and(|job| job.passes_cancel_on(error)))
+    }
+
+    /// Gives the function of this name these pauses, in place of those of its task. A language calls it for a step with any policy.
+    #[doc(hidden)]
+    pub fn set_backoff(
+        &self,
+        name: String,
+        retries: Option<u64>,
+        retry_after: Option<Duration>,
+        retry_after_max: Option<Duration>,
+    ) -> Result<()> {
+        let job = self.0.job()?;
+        let pauses = match retries {
+            Some(_) => backoff(retry_after, retry_after_max),
+            None => Err(Error::invalid("the step has a retry policy, but is not retried: give retries too")),
+        };
+        job.set_backoff(&name, pauses.map_err(|error| error.at("job.once", job.kind()))?);
         Ok(())
     }
 

@@ -22,8 +22,8 @@ public object Ponos {
      * The URL can have parameters after "?": "timeout" (of each call, such as "5s"), "max_value" (in
      * bytes) and "log_len"; for SQLite also "sync" and "create"; for Postgres also "schema", "migrate" and
      * "listen_url"; for Redis also "prefix" and "connect_timeout"; for "rediss" also "ca", "cert" and
-     * "key"; for memory also "clock=test", see `advance`. User, password and parameters can be given as
-     * options instead. With "confirm=replica" a write returns when a replica has it.
+     * "key"; for memory and Postgres also "clock=test", see `advance`. User, password and parameters can
+     * be given as options instead. With "confirm=replica" a write returns when a replica has it.
      *
      * Errors: [PonosException.Invalid] for a bad URL, an unknown parameter or a refused login;
      * [PonosException.Unavailable] or [PonosException.Timeout] if the engine does not answer in time.
@@ -337,7 +337,7 @@ public class Client internal constructor(
      * All open clients of the process share this clock, so run tests that move it one at a time. A store
      * that is opened later begins with the true time.
      *
-     * Errors: [PonosException.Invalid] if the client was not opened with "memory://?clock=test".
+     * Errors: [PonosException.Invalid] if the client was not opened with "clock=test".
      *
      * Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 5 s of real
      * time for each run of a task. For a resident, and for a task with a `timeLimit` before its first
@@ -2286,14 +2286,14 @@ public class Pool<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
-        retryAfterMax: Duration? = null,
-        detached: Boolean = false,
         thenPriority: Int? = null,
         thenVersion: Int? = null,
         thenKey: String? = null,
         thenDelay: Duration? = null,
         thenExpires: Duration? = null,
         thenPark: Boolean = false,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
     ): Batch {
         val options = listOf<Any?>(
             taskId,
@@ -2697,8 +2697,6 @@ public class Pool<T : Any> internal constructor(
         anyWorker: Boolean = false,
         headers: Map<String, String> = emptyMap(),
         keepResult: Boolean? = null,
-        retryAfterMax: Duration? = null,
-        detached: Boolean = false,
         cron: String? = null,
         zone: String? = null,
         skipMissingHour: Boolean = false,
@@ -2709,6 +2707,8 @@ public class Pool<T : Any> internal constructor(
         scheduleVersion: Int? = null,
         paused: Boolean = false,
         declaredBy: String? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
     ) {
         val options = listOf<Any?>(
             taskId,
@@ -3440,8 +3440,8 @@ public class Pool<T : Any> internal constructor(
         maxBlocked: Duration? = null,
         defaults: Map<String, KindOptions> = emptyMap(),
         keepIdsFor: Duration? = null,
-        keepRecordBytes: Long? = null,
         context: CoroutineContext = EmptyCoroutineContext,
+        keepRecordBytes: Long? = null,
         handlers: Handlers<PonosJob<T>, T>.() -> Unit,
     ): Worker {
         val table = Handlers(codec) { PonosJob(it, codec) }.apply(handlers)
@@ -3464,6 +3464,24 @@ public class Pool<T : Any> internal constructor(
         runTasks(worker, context, table)
         return Worker(worker)
     }
+
+    /** The same, for a call that gives its handler by position. */
+    public suspend fun work(
+        concurrency: Int?,
+        grace: Duration?,
+        weight: Int?,
+        group: String?,
+        versions: List<String>,
+        keepDone: Int?,
+        keepDoneFor: Duration?,
+        keepDead: Int?,
+        keepDeadFor: Duration?,
+        maxBlocked: Duration?,
+        defaults: Map<String, KindOptions>,
+        keepIdsFor: Duration?,
+        context: CoroutineContext,
+        handlers: Handlers<PonosJob<T>, T>.() -> Unit,
+    ): Worker = work(concurrency, grace, weight, group, versions, keepDone, keepDoneFor, keepDead, keepDeadFor, maxBlocked, defaults, keepIdsFor, context, null, handlers)
 
     /**
      * Ends this handle, and closes its workers. Other handles of the pool go on, and tasks that wait are
@@ -3561,8 +3579,8 @@ public class Pool<T : Any> internal constructor(
     }
 
     /**
-     * Groups the dead, parked and retrying tasks by their kind, their state and their error. The largest
-     * group is first.
+     * Groups tasks by their kind, their state and the cause of their error. They are dead, parked or
+     * retrying, or have a step that fails. The largest group is first.
      *
      * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
      *
@@ -4143,7 +4161,7 @@ public class Pool<T : Any> internal constructor(
     }
 
     /**
-     * As `enqueueAndNotify` with a name, for a kind that has types of its own.
+     * As `enqueueAndNotify` with a name, for a kind and a message that have types of their own. The message is JSON.
      *
      * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
      * also for an empty one: a random id.
@@ -4198,11 +4216,11 @@ public class Pool<T : Any> internal constructor(
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      */
-    public suspend fun <P : Any, R : Any> enqueueAndNotify(
+    public suspend inline fun <P : Any, R : Any, reified M : Any> enqueueAndNotify(
         kind: TaskKind<P, R>,
         payload: P,
         name: String,
-        message: T,
+        message: M,
         taskId: String? = null,
         key: String? = null,
         atOnce: Int? = null,
@@ -4230,38 +4248,40 @@ public class Pool<T : Any> internal constructor(
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
     ): Task<R> =
-        withCodec(kind.payload).enqueueAndNotify(
-            kind.name,
-            payload,
-            name,
-            message,
-            taskId,
-            key,
-            atOnce,
-            tenant,
-            priority,
-            delay,
-            notBefore,
-            expires,
-            timeLimit,
-            retries,
-            retryAfter,
-            unique,
-            uniqueUntilStart,
-            uniqueFor,
-            debounce,
-            debounceMax,
-            park,
-            version,
-            waitForRoom,
-            after,
-            moves,
-            anyWorker,
-            headers,
-            keepResult,
-            retryAfterMax,
-            detached,
-        ).withCodec(kind.result)
+        addWithMessage(kind, payload, message, kotlin.reflect.typeOf<M>()) { pool, payloadBytes, messageBytes ->
+            pool.enqueueAndNotify(
+                kind.name,
+                payloadBytes,
+                name,
+                messageBytes,
+                taskId,
+                key,
+                atOnce,
+                tenant,
+                priority,
+                delay,
+                notBefore,
+                expires,
+                timeLimit,
+                retries,
+                retryAfter,
+                unique,
+                uniqueUntilStart,
+                uniqueFor,
+                debounce,
+                debounceMax,
+                park,
+                version,
+                waitForRoom,
+                after,
+                moves,
+                anyWorker,
+                headers,
+                keepResult,
+                retryAfterMax,
+                detached,
+            )
+        }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): Pool<V> = Pool(handle, codec.inPlaceOf(this.codec))
@@ -8091,49 +8111,27 @@ public class PonosJob<T : Any> internal constructor(
         get() = handle.now("job.cancel_cause").asText()
 
     /**
-     * Gives the function of this name the pauses of these options, in place of those of its task.
-     *
-     * @param retries How often a task is retried after a failure. Default: 5.
-     * @param retryAfter The pause after the first failure. Default: 1 s.
-     * @param timeLimit How long one attempt may run. Default: no limit.
-     * @param keepResult Whether results are kept. Default: yes.
-     * @param keepCheckpoints The checkpoints of a task stay when it is done or cancelled, for as long as
-     * the task is kept.
-     * @param cancelOnStop The handler of a resident is cancelled as soon as the resident is stopped or
-     * moves, and has the `grace` to clean up. One that receives messages gets its last ones first.
-     * Whatever it returns then, a stopped resident is done, and one that moves starts elsewhere.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
-     * @param compensates A cancel or an expiry reaches the handler as a [PonosException.Conflict] of its
-     * waits, or of its next step. It may then run more steps, to undo earlier ones. The task ends when the
-     * handler returns, or fails with that error.
-     * @param onDead The kind of a task that is added for each dead letter, with its payload, version,
-     * tenant and headers. Empty text ends that. Default: what a worker has stored before.
+     * Whether a handler that ends with the error of this text only passes its cancel on. That is no
+     * failure to log.
+     */
+    internal fun passesCancelOn(
+        error: String,
+    ): Boolean {
+        val answer = handle.now("job.passes_cancel_on", error)
+        return answer.asBoolean()
+    }
+
+    /**
+     * Gives the function of this name these pauses, in place of those of its task. A language calls it for
+     * a step with any policy.
      */
     internal fun setBackoff(
         name: String,
-        retries: Int? = null,
+        retries: Long? = null,
         retryAfter: Duration? = null,
-        timeLimit: Duration? = null,
-        keepResult: Boolean? = null,
-        keepCheckpoints: Boolean = false,
-        cancelOnStop: Boolean = false,
         retryAfterMax: Duration? = null,
-        compensates: Boolean = false,
-        onDead: String? = null,
     ) {
-        val options = listOf<Any?>(
-            retries,
-            retryAfter,
-            timeLimit,
-            keepResult,
-            keepCheckpoints,
-            cancelOnStop,
-            retryAfterMax,
-            compensates,
-            onDead,
-        )
-        handle.now("job.set_backoff", name, options)
+        handle.now("job.set_backoff", name, retries, retryAfter, retryAfterMax)
     }
 
     /** The JSON of the error with which this function has failed for good; empty if there is none. */

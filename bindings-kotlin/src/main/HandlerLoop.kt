@@ -66,8 +66,14 @@ private class HandlerLoop<G>(
                 CallEnd(call, handler(given), null)
             } catch (error: Throwable) {
                 runCatching { job?.errors?.blame(error) } // a method of the error may fail
-                if (isActive) Log.write(Level.ERROR, error) { "the handler of ${name(given)} failed" }
-                CallEnd(call, null, describe(error))
+                val failure = describe(error)
+                val isCancel = runCatching { job?.passesCancelOn(failure) }.getOrNull()
+                if (isActive &&
+                    isCancel != true
+                ) {
+                    Log.write(Level.ERROR, error) { "the handler of ${name(given)} failed" }
+                }
+                CallEnd(call, null, failure)
             }
         }
         job?.handler = coroutine
@@ -82,6 +88,8 @@ private class HandlerLoop<G>(
         return coroutine
     }
 }
+
+private fun Handle.passesCancelOn(failure: String): Boolean = PonosJob(this, Codec.bytes).passesCancelOn(failure)
 
 /** A failure as the core stores it: valid Unicode, of a bounded length. */
 internal fun describe(error: Throwable): String = runCatching { error.stackTraceToString() }

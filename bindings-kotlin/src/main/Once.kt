@@ -25,7 +25,8 @@ import kotlin.time.Duration
  * concurrent calls share; none if it is stored.
  *
  * @param retries After an error only [run] is retried, up to so many times, with the pauses of the task. Then the last
- * error is stored: each run gets it as [PonosException.Conflict], so the handler can undo earlier steps.
+ * error is stored: each run gets a [PonosException.Conflict] with a copy of it as its cause, so the handler can undo
+ * earlier steps.
  */
 public suspend inline fun <reified R> PonosJob<*>.once(
     name: String,
@@ -54,6 +55,47 @@ public suspend fun <R : Any> PonosJob<*>.once(
     run: suspend () -> R,
 ): R = codec.read(OnceCall(handle, name, codec, retries, timeout, run).stored())
 
+/**
+ * As `once` with [retries], and with a retry policy of its own.
+ *
+ * @param retryAfter The pause before the first retry. It doubles with each failure. Default: that of the task, or 1 s
+ * with [retryAfterMax].
+ * @param retryAfterMax The longest pause. Default: that of the task, or 5 min with [retryAfter].
+ * @param timeout How long each try may take. One that takes longer is always retried. Default: no limit.
+ * @param retryIf Whether an error of [run] is retried. If not, it is stored at once. Default: each is.
+ */
+public suspend inline fun <reified R> PonosJob<*>.once(
+    name: String,
+    retries: Int,
+    retryAfter: Duration? = null,
+    retryAfterMax: Duration? = null,
+    timeout: Duration? = null,
+    noinline retryIf: ((Exception) -> Boolean)? = null,
+    noinline run: suspend () -> R,
+): R = onceInJson(name, typeOf<R>(), retries, timeout, run, RetryPolicy(retryAfter, retryAfterMax, retryIf)) as R
+
+/** As the `once` with a retry policy that stores JSON, but with this codec. */
+public suspend fun <R : Any> PonosJob<*>.once(
+    name: String,
+    codec: Codec<R>,
+    retries: Int,
+    retryAfter: Duration? = null,
+    retryAfterMax: Duration? = null,
+    timeout: Duration? = null,
+    retryIf: ((Exception) -> Boolean)? = null,
+    run: suspend () -> R,
+): R {
+    val policy = RetryPolicy(retryAfter, retryAfterMax, retryIf)
+    return codec.read(OnceCall(handle, name, codec, retries, timeout, run, policy).stored())
+}
+
+@PublishedApi
+internal class RetryPolicy(
+    val retryAfter: Duration? = null,
+    val retryAfterMax: Duration? = null,
+    val retryIf: ((Exception) -> Boolean)? = null,
+)
+
 @PublishedApi
 internal suspend fun PonosJob<*>.onceInJson(
     name: String,
@@ -61,9 +103,10 @@ internal suspend fun PonosJob<*>.onceInJson(
     retries: Int?,
     timeout: Duration?,
     run: suspend () -> Any?,
+    policy: RetryPolicy = RetryPolicy(),
 ): Any? {
     val json = codec.jsonOf<Any>(type)
-    val stored = OnceCall(handle, name, json, retries, timeout, run).stored()
+    val stored = OnceCall(handle, name, json, retries, timeout, run, policy).stored()
     val isNull = type.isMarkedNullable && (stored.isEmpty() || stored.contentEquals("null".toUtf8()))
     return if (isNull) null else json.read(stored)
 }
@@ -76,10 +119,14 @@ private class OnceCall<R : Any>(
     private val retries: Int?,
     private val timeout: Duration?,
     private val run: suspend () -> R?,
+    private val policy: RetryPolicy = RetryPolicy(),
 ) {
     private val job: PonosJob<ByteArray> = PonosJob(handle, Codec.bytes)
 
     suspend fun stored(): ByteArray = handle.errors.noting(name) {
+        if (policy.retryAfter != null || policy.retryAfterMax != null) {
+            job.setBackoff(name, retries?.toLong(), policy.retryAfter, policy.retryAfterMax)
+        }
         while (hasToRun()) {
             val outcome = attempt()
             val next = outcome?.fold({ store(it) }, { fail(it) }) ?: end("timed_out", ByteArray(0))
@@ -93,12 +140,19 @@ private class OnceCall<R : Any>(
 
     /** Throws the error that an earlier run has gone past. */
     private suspend fun hasToRun(): Boolean {
-        val begin = suspend { job.once(name, retries?.toLong(), timeout) }
         // Only the pause before a retry can suspend the task.
-        val start = if (retries == null) begin() else handle.branches.waiting(begin)
+        val start = if (retries == null) begin() else handle.branches.waiting { begin() }
         if (start.first() != "raise") return start.first() == "run"
         val (_, detail, conflict) = start
         throw restoreError(detail, run.javaClass.classLoader) ?: PonosException.Conflict(conflict)
+    }
+
+    private suspend fun begin(): List<String> = try {
+        job.once(name, retries?.toLong(), timeout)
+    } catch (conflict: PonosException.Conflict) {
+        // The run in which the function has failed gets a copy too, so that all runs see the same.
+        val cause = restoreError(job.storedError(name), run.javaClass.classLoader) ?: throw conflict
+        throw PonosException.Conflict(conflict.message, conflict.maybeApplied, cause)
     }
 
     /** Null if it has timed out. Work that was finished in spite of a cancellation counts. */
@@ -119,7 +173,11 @@ private class OnceCall<R : Any>(
     private suspend fun fail(error: Throwable): String {
         // A `withTimeout` inside the function also throws a CancellationException, and that is a failure.
         if (currentCoroutineContext().isActive && error is Exception) {
-            return end("failed", describe(error).toUtf8(), storeError(error))
+            val isRetried = runCatching { policy.retryIf?.invoke(error) ?: true }
+            // As the error of this try, one of the predicate is logged and replayed.
+            val failure = isRetried.exceptionOrNull() ?: error
+            val outcome = if (isRetried.getOrDefault(true)) "failed" else "failed_for_good"
+            return end(outcome, describe(failure).toUtf8(), storeError(failure))
         }
         job.abandonOnce(name)
         throw error

@@ -73,7 +73,7 @@ export abstract class ClientCalls extends Scope {
    * All open clients of the process share this clock, so run tests that move it one at a time. A store that is
    * opened later begins with the true time.
    *
-   * *Errors*: `invalid` if the client was not opened with "memory://?clock=test".
+   * *Errors*: `invalid` if the client was not opened with "clock=test".
    * *Cost*: some microseconds for each timer that fires; idle time is skipped. It waits up to 5 s of real time
    * for each run of a task. For a resident, and for a task with a `timeLimitMs` before its first checkpoint,
    * that is 0.2 s.

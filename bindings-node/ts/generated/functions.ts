@@ -20,9 +20,9 @@ import type { Stream } from "./stream.js";
  *
  * The URL can have parameters after "?": "timeout" (of each call, such as "5s"), "max_value" (in bytes) and
  * "log_len"; for SQLite also "sync" and "create"; for Postgres also "schema", "migrate" and "listen_url";
- * for Redis also "prefix" and "connect_timeout"; for "rediss" also "ca", "cert" and "key"; for memory also
- * "clock=test", see `advance`. User, password and parameters can be given as options instead. With
- * "confirm=replica" a write returns when a replica has it.
+ * for Redis also "prefix" and "connect_timeout"; for "rediss" also "ca", "cert" and "key"; for memory and
+ * Postgres also "clock=test", see `advance`. User, password and parameters can be given as options instead.
+ * With "confirm=replica" a write returns when a replica has it.
  *
  * *Errors*: `invalid` for a bad URL, an unknown parameter or a refused login; `unavailable` or `timeout` if
  * the engine does not answer in time.

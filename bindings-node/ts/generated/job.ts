@@ -467,11 +467,16 @@ export class Job<T> extends Held<T> {
    * *Consistency*: all runs get the same messages and time-outs.
    * *Cost*: a checkpoint, and another for a `timeoutMs`.
    */
-  nextMessage(name: string, options?: Options.SignalOptions): Promise<T | undefined> {
-    return unlessSuspended<T | undefined>(this[NATIVE], async () => {
-      const found = await durableWait<Content | undefined>(this[NATIVE], "job.next_message", [name], options);
-      return found === undefined ? undefined : this[VALUES].decodeResult(found);
-    });
+  async nextMessage<S = T>(
+    name: string,
+    options: Options.SignalOptions & CheckpointOptions<S> = {},
+  ): Promise<S | undefined> {
+    const { codec, ...others } = checked(options);
+    const found = await unlessSuspended(this[NATIVE], () =>
+      durableWait<Content | undefined>(this[NATIVE], "job.next_message", [name], others),
+    );
+    // A signal without a value is `null`, because `undefined` means a time-out.
+    return found && (decodeCheckpoint(signalValues(this[VALUES], codec), found, null) as S);
   }
 
   /**
@@ -491,8 +496,9 @@ export class Job<T> extends Held<T> {
    *
    * *Errors*: `invalid` above `max_value`, and before the first message of that mailbox.
    */
-  answerTo(name: string, answer: T): void {
-    read(this[NATIVE], "job.answer_to", [name, this[VALUES].encode(answer)]);
+  answerTo<A = T>(name: string, answer: A, options: CheckpointOptions<A> = {}): void {
+    const encoded = signalValues(this[VALUES], checked(options).codec).encode(answer);
+    read(this[NATIVE], "job.answer_to", [name, encoded]);
   }
 
   /**

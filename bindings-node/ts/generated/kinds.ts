@@ -103,7 +103,7 @@ export class TaskKind<P, R = void> {
     pool: Pool<unknown>,
     payload: P,
     name: string,
-    message: P,
+    message: unknown,
     options?: Options.TaskOptions,
   ): Promise<TypedTask<P, R>> {
     return withCodecs(pool, this.#codecs).enqueueAndNotify(

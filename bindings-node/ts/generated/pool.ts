@@ -1,6 +1,7 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
-import { unlessAborted } from "../checks.js";
+import { type CheckpointOptions, signalValues } from "../checkpoint_codecs.js";
+import { checked, unlessAborted } from "../checks.js";
 import { addThrough } from "../enqueuing.js";
 import * as give from "../given.js";
 import type { Handle } from "../handle.js";
@@ -534,8 +535,8 @@ export class Pool<T> extends Named<T> {
   }
 
   /**
-   * Groups the dead, parked and retrying tasks by their kind, their state and their error. The largest group
-   * is first.
+   * Groups tasks by their kind, their state and the cause of their error. They are dead, parked or retrying,
+   * or have a step that fails. The largest group is first.
    *
    * *Errors*: `closed`, `timeout`, `unavailable`.
    * *Cost*: it reads all these tasks with their errors: four round trips for each 250.
@@ -708,23 +709,22 @@ export class Pool<T> extends Named<T> {
    * *Consistency*: a task that ends without this message begins again with it.
    * *Cost*: one round trip; four to replace a task.
    */
-  enqueueAndNotify(
+  async enqueueAndNotify<S = T>(
     kind: string,
     payload: T,
     name: string,
-    message: T,
-    options?: Options.TaskOptions,
+    message: S,
+    options: Options.TaskOptions & CheckpointOptions<S> = {},
   ): Promise<Task<T>> {
-    return addThrough(this[VALUES], kind, [payload], options, async (options) => {
-      return new Task(
-        await call(
-          this[NATIVE],
-          "pool.enqueue_and_notify",
-          [kind, this[VALUES].encode(payload), name, this[VALUES].encode(message)],
-          options,
-        ),
-        this[VALUES],
-      );
+    const { codec, ...ofTask } = checked(options);
+    return await addThrough(this[VALUES], kind, [payload], ofTask, async (options) => {
+      const args = [
+        kind,
+        this[VALUES].encode(payload),
+        name,
+        signalValues(this[VALUES], codec).encode(message),
+      ];
+      return new Task(await call(this[NATIVE], "pool.enqueue_and_notify", args, options), this[VALUES]);
     });
   }
 

@@ -1,7 +1,8 @@
 // @generated from bindings-core/src/api by `make generate`: calls that only pass on what they are given.
 
-import { type CheckpointOptions, signalValues } from "../checkpoint_codecs.js";
+import { type CheckpointOptions, decodeCheckpoint, signalValues } from "../checkpoint_codecs.js";
 import { checked } from "../checks.js";
+import type { Codec } from "../codec.js";
 import { Held, NATIVE, VALUES } from "../held.js";
 import type { Content } from "../packed.js";
 import { type CallOptions, call, read } from "../queue.js";
@@ -230,8 +231,13 @@ export class Task<T> extends Held<T> {
    * *Consistency*: when this returns, the message is stored with the task.
    * *Cost*: one round trip.
    */
-  async notify(name: string, value: T, options?: CallOptions): Promise<void> {
-    await call(this[NATIVE], "task.notify", [name, this[VALUES].encode(value)], options);
+  async notify<S = T>(
+    name: string,
+    value: S,
+    options: CallOptions & CheckpointOptions<S> = {},
+  ): Promise<void> {
+    const { codec, ...others } = checked(options);
+    await call(this[NATIVE], "task.notify", [name, signalValues(this[VALUES], codec).encode(value)], others);
   }
 
   /**
@@ -241,10 +247,21 @@ export class Task<T> extends Held<T> {
    * task may still process the request then.
    * *Cost*: as `notify`, and the time of the handler.
    */
-  async ask(name: string, value: T, withinMs: number, options?: CallOptions): Promise<T> {
-    return this[VALUES].decodeResult(
-      await call<Content>(this[NATIVE], "task.ask", [name, this[VALUES].encode(value), withinMs], options),
-    );
+  async ask<A = T, S = unknown>(
+    name: string,
+    value: S,
+    withinMs: number,
+    options: CallOptions &
+      CheckpointOptions<S> & {
+        /** The codec of the answer. Default: the codec of the pool, which takes any JSON if it is one for JSON. */
+        answerCodec?: Codec<A> | undefined;
+      } = {},
+  ): Promise<A> {
+    const { codec, answerCodec, ...others } = checked(options);
+    const request = signalValues(this[VALUES], codec).encode(value);
+    const answers = signalValues(this[VALUES], answerCodec);
+    const answer = await call<Content>(this[NATIVE], "task.ask", [name, request, withinMs], others);
+    return decodeCheckpoint(answers, answer, null) as A;
   }
 
   /**

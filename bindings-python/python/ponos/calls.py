@@ -490,7 +490,7 @@ class ClientCalls:
         All open clients of the process share this clock, so run tests that move it one at a time. A store that is
         opened later begins with the true time.
 
-        Errors: `InvalidError` if the client was not opened with "memory://?clock=test".
+        Errors: `InvalidError` if the client was not opened with "clock=test".
         Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 5 s of real time for
         each run of a task. For a resident, and for a task with a `time_limit` before its first checkpoint, that is
         0.2 s.
@@ -2576,8 +2576,8 @@ class Pool(Held[V]):
         kind: str | None = None,
         tenant: str | None = None,
     ) -> list[ErrorGroup]:
-        """Groups the dead, parked and retrying tasks by their kind, their state and their error. The largest group is
-        first.
+        """Groups tasks by their kind, their state and the cause of their error. They are dead, parked or retrying, or
+        have a step that fails. The largest group is first.
 
         Args:
             state: Their state. Default: "dead", "parked" and "retrying".
@@ -2931,7 +2931,7 @@ class Pool(Held[V]):
         kind: str,
         payload: V,
         name: str,
-        message: V,
+        message: object,
         *,
         task_id: str | None = None,
         key: str | None = None,
@@ -3003,7 +3003,7 @@ class Pool(Held[V]):
                 kind,
                 self._encode(payload),
                 name,
-                self._encode(message),
+                encode_any(self._codec, message),
                 [
                     task_id,
                     key,
@@ -3269,7 +3269,7 @@ class Task(Held[V]):
         """
         return [CheckpointInfo(*each) for each in await do(self._ask, "task.checkpoints")]
 
-    async def notify(self, name: str, value: V) -> None:
+    async def notify(self, name: str, value: object) -> None:
         """Sends a message to the mailbox of this name. Its handler gets all messages of a mailbox in order, each once:
         see `next_message`.
 
@@ -3278,16 +3278,37 @@ class Task(Held[V]):
         Consistency: when this returns, the message is stored with the task.
         Cost: one round trip.
         """
-        await do(self._ask, "task.notify", name, self._encode(value))
+        await do(self._ask, "task.notify", name, encode_any(self._codec, value))
 
-    async def ask(self, name: str, value: V, within: float | timedelta) -> V:
+    @overload
+    async def ask(self, name: str, value: object, within: float | timedelta, *, type: type[T]) -> T:
         """Sends a request to the mailbox of this name, and waits for the answer, at most for the time `within`.
+
+        Args:
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
         Errors: as `notify`; `NotFoundError` also if it gives no answer; `TimeoutError` if no answer came in time: the
         task may still process the request then.
         Cost: as `notify`, and the time of the handler.
         """
-        return (await do(self._ask, "task.ask", name, self._encode(value), within)).decoded()
+
+    @overload
+    async def ask(
+        self, name: str, value: object, within: float | timedelta, *, type: UnionType | None = None
+    ) -> Any: ...
+
+    async def ask(self, name: str, value: object, within: float | timedelta, *, type: object = None) -> Any:
+        """Sends a request to the mailbox of this name, and waits for the answer, at most for the time `within`.
+
+        Args:
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
+
+        Errors: as `notify`; `NotFoundError` also if it gives no answer; `TimeoutError` if no answer came in time: the
+        task may still process the request then.
+        Cost: as `notify`, and the time of the handler.
+        """
+        found = await do(self._ask, "task.ask", name, encode_any(self._codec, value), within)
+        return form_of(self._codec, name, type).result(found)
 
     async def run_again(self) -> str:
         """Adds a new task with the kind, payload, tenant, key, priority, retries and headers of this one, and returns
@@ -6101,12 +6122,36 @@ class Job(Held[V]):
         """
         self._ask("job.again", self._encode(payload))
 
-    async def next_message(self, name: str, *, timeout: float | timedelta | None = None) -> V | None:
+    @overload
+    async def next_message(
+        self, name: str, *, timeout: float | timedelta | None = None, type: type[T]
+    ) -> T | None:
         """Waits for the next message in the mailbox of this name, and returns it; nothing if the `timeout` is over
         first. Meanwhile the task is suspended, as in `sleep`.
 
         Args:
             timeout: How long it waits at most, counted from the first run that gets here. In seconds. Default: no limit.
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
+
+        Errors: as `sleep`.
+        Consistency: all runs get the same messages and time-outs.
+        Cost: a checkpoint, and another for a `timeout`.
+        """
+
+    @overload
+    async def next_message(
+        self, name: str, *, timeout: float | timedelta | None = None, type: UnionType | None = None
+    ) -> Any: ...
+
+    async def next_message(
+        self, name: str, *, timeout: float | timedelta | None = None, type: object = None
+    ) -> Any:
+        """Waits for the next message in the mailbox of this name, and returns it; nothing if the `timeout` is over
+        first. Meanwhile the task is suspended, as in `sleep`.
+
+        Args:
+            timeout: How long it waits at most, counted from the first run that gets here. In seconds. Default: no limit.
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
         Errors: as `sleep`.
         Consistency: all runs get the same messages and time-outs.
@@ -6114,7 +6159,7 @@ class Job(Held[V]):
         """
         with TaskWait(self, name):
             found = await do(self._ask, "job.next_message", name, [timeout])
-        return None if found is None else self._codec.decode_result(found.encoded())
+        return None if found is None else form_of(self._codec, name, type).result(found)
 
     async def dead_letter(self) -> TaskInfo:
         """Returns the dead letter for which `on_dead` has added this task, as it was at its death.
@@ -6124,12 +6169,12 @@ class Job(Held[V]):
         """
         return TaskInfo(*await do(self._ask, "job.dead_letter"))
 
-    def answer_to(self, name: str, answer: V) -> None:
+    def answer_to(self, name: str, answer: object) -> None:
         """Answers the last message of this mailbox, if its sender has asked. Otherwise it does nothing.
 
         Errors: `InvalidError` above `max_value`, and before the first message of that mailbox.
         """
-        self._ask("job.answer_to", name, self._encode(answer))
+        self._ask("job.answer_to", name, encode_any(self._codec, answer))
 
     @property
     def cancel_cause(self) -> str:
@@ -6152,14 +6197,20 @@ class Job(Held[V]):
         type: type[T],
         retries: int | None = None,
         timeout: float | timedelta | None = None,
+        retry_after: float | timedelta | None = None,
+        retry_after_max: float | timedelta | None = None,
+        retry_if: Callable[[BaseException], bool] | None = None,
     ) -> T:
         """Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
         does not call it. The result may be empty.
 
         Args:
             type: The type that the result is restored as. Default: the function's return annotation.
-            retries: After an error only the function is retried, so many times, with the pauses of the task. Then each run gets the last error as a `ConflictError`. Default: the error passes.
+            retries: After an error only the function is retried, so many times. Then each run gets a `ConflictError`, whose `__cause__` is a copy of the last error. Default: the error passes.
             timeout: How long each try may take. Then the function is cancelled, and the try fails with `TimeoutError`. In seconds. Default: no limit.
+            retry_after: The pause before the first of its `retries`. It doubles with each failure. In seconds. Default: that of the task, or 1 s with `retry_after_max`.
+            retry_after_max: The longest pause between its `retries`. In seconds. Default: that of the task, or 5 min with `retry_after`.
+            retry_if: Whether an error of the function gets its `retries`. If not, it is stored at once. A `timeout` always gets them. Default: each error does.
 
         Errors: those of the function. If the handler fails with one, the next attempt calls the function again. If it
         goes on, later runs get a copy of the error, with its class, its text and its simple fields. `InvalidError` if
@@ -6179,6 +6230,9 @@ class Job(Held[V]):
         type: object = None,
         retries: int | None = None,
         timeout: float | timedelta | None = None,
+        retry_after: float | timedelta | None = None,
+        retry_after_max: float | timedelta | None = None,
+        retry_if: Callable[[BaseException], bool] | None = None,
     ) -> T: ...
 
     async def once(
@@ -6189,14 +6243,20 @@ class Job(Held[V]):
         type: object = None,
         retries: int | None = None,
         timeout: float | timedelta | None = None,
+        retry_after: float | timedelta | None = None,
+        retry_after_max: float | timedelta | None = None,
+        retry_if: Callable[[BaseException], bool] | None = None,
     ) -> Any:
         """Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
         does not call it. The result may be empty.
 
         Args:
             type: The type that the result is restored as. Default: the function's return annotation.
-            retries: After an error only the function is retried, so many times, with the pauses of the task. Then each run gets the last error as a `ConflictError`. Default: the error passes.
+            retries: After an error only the function is retried, so many times. Then each run gets a `ConflictError`, whose `__cause__` is a copy of the last error. Default: the error passes.
             timeout: How long each try may take. Then the function is cancelled, and the try fails with `TimeoutError`. In seconds. Default: no limit.
+            retry_after: The pause before the first of its `retries`. It doubles with each failure. In seconds. Default: that of the task, or 1 s with `retry_after_max`.
+            retry_after_max: The longest pause between its `retries`. In seconds. Default: that of the task, or 5 min with `retry_after`.
+            retry_if: Whether an error of the function gets its `retries`. If not, it is stored at once. A `timeout` always gets them. Default: each error does.
 
         Errors: those of the function. If the handler fails with one, the next attempt calls the function again. If it
         goes on, later runs get a copy of the error, with its class, its text and its simple fields. `InvalidError` if
@@ -6207,7 +6267,9 @@ class Job(Held[V]):
         Cost: one round trip, which concurrent calls share; none if it is stored.
         """
         form = form_of(self._codec, name, type, run)
-        await Once(self, name, run, form, retries, timeout).on_loop()
+        if (retry_after, retry_after_max, retry_if) != (None, None, None):
+            self._local("job.set_backoff", name, retries, retry_after, retry_after_max)
+        await Once(self, name, run, form, retries, timeout, retry_if).on_loop()
         return form.decode(self._stored(name))
 
     # The job of a child process passes these on to its worker.
@@ -6221,6 +6283,9 @@ class Job(Held[V]):
 
     def _check_timeout(self, timeout: object) -> None:
         self._ask("job.check_timeout", [timeout])
+
+    def _local(self, operation: str, *args: object) -> Any:
+        return self._ask(operation, *args)
 
     def _tell(self, operation: str, *args: object) -> None:
         self._ask(operation, *args)

@@ -3,26 +3,51 @@
 from __future__ import annotations
 
 import signal
+from collections.abc import Iterator
 from contextlib import suppress
 from dis import opmap
+from itertools import islice
 from threading import current_thread, main_thread
 from traceback import StackSummary, walk_tb
 from typing import Any
 
 from .error import PonosError
 from .errors import InvalidError
+from .run import GROUP
 
 #: How many characters of a message are kept, how many of the innermost frames, and the packages whose frames are not.
 MESSAGE, FRAMES, OURS = 2_000, 8, ("ponos", "ponos.app", "ponos.django", "asyncio")
+
+#: How many errors of a group are named.
+MAX_GROUP_MEMBERS = 8
 
 
 def described(error: BaseException) -> str:
     """Its type and message, then the program's own frames and its cause: always text that the core takes."""
     frames = [at for at in walk_tb(error.__traceback__) if at[0].f_globals.get("__package__") not in OURS]
     lines = [_said(error), *StackSummary.extract(iter(frames[-FRAMES:])).format()]
+    lines.append(described_members(error))
     if (cause := error.__cause__ if error.__suppress_context__ else error.__context__) is not None:
         lines.append(f"caused by {_said(cause)}")
     return "".join(lines).rstrip().encode(errors="backslashreplace").decode()
+
+
+def described_members(error: BaseException) -> str:
+    """A line for each error of a group. Its own text only counts them, and the core looks for a cancel among them."""
+    if not isinstance(error, GROUP):
+        return ""
+    lines = [f"with {_said(member)}" for member in islice(_members(error), MAX_GROUP_MEMBERS)]
+    return "".join(lines).encode(errors="backslashreplace").decode()
+
+
+def _members(group: Any) -> Iterator[BaseException]:
+    pending = [group]
+    while pending:
+        error = pending.pop()
+        if isinstance(error, GROUP):
+            pending.extend(reversed(error.exceptions))
+        else:
+            yield error
 
 
 def _said(error: BaseException) -> str:
@@ -30,6 +55,13 @@ def _said(error: BaseException) -> str:
         return f"{type(error).__name__}: {str(error)[:MESSAGE]}\n"
     except BaseException:  # noqa: BLE001 (its `__str__` may raise anything)
         return f"{type(error).__name__}: <str() failed>\n"
+
+
+def passes_cancel_on(job: Any, failure: str) -> bool:
+    """Whether a handler with this described error has only compensated."""
+    with suppress(PonosError):  # the process may be ending
+        return bool(job._ask("job.passes_cancel_on", failure))
+    return False
 
 
 def decline_if_unreadable(job: Any, error: BaseException) -> None:

@@ -61,8 +61,8 @@ def open(
 
     The URL can have parameters after "?": "timeout" (of each call, such as "5s"), "max_value" (in bytes) and
     "log_len"; for SQLite also "sync" and "create"; for Postgres also "schema", "migrate" and "listen_url"; for
-    Redis also "prefix" and "connect_timeout"; for "rediss" also "ca", "cert" and "key"; for memory also
-    "clock=test", see `advance`. User, password and parameters can be given as options instead. With
+    Redis also "prefix" and "connect_timeout"; for "rediss" also "ca", "cert" and "key"; for memory and Postgres
+    also "clock=test", see `advance`. User, password and parameters can be given as options instead. With
     "confirm=replica" a write returns when a replica has it.
 
     Args:

@@ -16,7 +16,7 @@ from typing import Any, Generic, Literal, TypeAlias, TypeVar
 from . import log_text
 from ._ponos import Handle, Pending
 from .errors import ClosedError
-from .failure import decline_if_unreadable, described, is_from_signal
+from .failure import decline_if_unreadable, described, is_from_signal, passes_cancel_on
 from .run import Run, blame
 
 V = TypeVar("V")
@@ -253,7 +253,8 @@ class Handlers(Generic[V]):
                         return  # this task may be ending
                     if self._job is not None:
                         decline_if_unreadable(given, error)
-                    _log.exception("the handler of %s %s failed", given.kind, given.id)
+                    if self._job is None or not passes_cancel_on(given, end[2]):
+                        _log.exception("the handler of %s %s failed", given.kind, given.id)
                 finally:
                     self._end(number, end)
                 if task._must_cancel or copy_context() != before:

@@ -16,7 +16,7 @@ from .codec import Codec, known
 from .drivers import runner_of
 from .error import PonosError
 from .errors import SuspendedError
-from .failure import decline_if_unreadable
+from .failure import decline_if_unreadable, described_members
 from .handling import _Call, _current, unwind
 from .lending import adopt, lender
 from .run import Run, blame
@@ -38,6 +38,7 @@ __all__ = [
     "blame",
     "check_timeout",
     "decline_if_unreadable",
+    "described_members",
     "encode_result",
     "enter",
     "finish_enqueues",

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from contextlib import nullcontext
 from contextvars import copy_context
 from datetime import timedelta
-from inspect import isawaitable, iscoroutine
+from inspect import isawaitable, iscoroutine, iscoroutinefunction
 from queue import Empty, SimpleQueue
 from traceback import walk_stack
 from typing import Any
@@ -41,6 +41,7 @@ class Once:
         form: Form,
         retries: int | None,
         timeout: float | timedelta | None,
+        retry_if: Callable[[BaseException], bool] | None = None,
     ) -> None:
         if not callable(function):
             if iscoroutine(function):
@@ -48,11 +49,16 @@ class Once:
             raise TypeError(
                 f"once takes a function, not a {type(function).__name__}: write `f` or `lambda: f(x)`"
             )
+        # What these return is always true.
+        is_no_predicate = isinstance(retry_if, type) or iscoroutinefunction(retry_if)
+        if retry_if is not None and (is_no_predicate or not callable(retry_if)):
+            raise TypeError("retry_if takes a plain function: write `lambda error: isinstance(error, X)`")
         self._job = job
         self._name = name
         self._function = function
         self._form = form
         self._retries = retries
+        self._retry_if = retry_if
         self._timeout = timeout.total_seconds() if isinstance(timeout, timedelta) else timeout
         self._run = run_of(job)
 
@@ -86,12 +92,24 @@ class Once:
         except asyncio.CancelledError:
             self._abandon()  # the answer to run the function may have been on its way
             raise
+        except ConflictError as conflict:
+            self._add_cause(conflict)
+            raise
         return self._has_to_run(*start)
 
     def _begin_in_thread(self) -> bool:
-        with self._pause(ThreadWait):
-            start = self._begin()
+        try:
+            with self._pause(ThreadWait):
+                start = self._begin()
+        except ConflictError as conflict:
+            self._add_cause(conflict)
+            raise
         return self._has_to_run(*start)
+
+    def _add_cause(self, conflict: ConflictError) -> None:
+        """The run in which the function has failed gets a copy too, so that all runs see the same."""
+        if json := self._job._local("job.stored_error", self._name):
+            conflict.__cause__ = stored_error.restore(json, _local_values)
 
     def _pause(self, wait: type[TaskWait | ThreadWait]) -> Any:
         """Only the pause before a retry can suspend the task."""
@@ -185,8 +203,14 @@ class Once:
         return self._job._checkpoint("job.end_once", self._name, *outcome)
 
     def _fail(self, error: BaseException) -> Any:
+        outcome = "failed"
+        try:
+            if self._retry_if is not None and not self._retry_if(error):
+                outcome = "failed_for_good"
+        except Exception as mistake:  # noqa: BLE001 (as the error of this try, it is logged and replayed)
+            error = mistake
         return self._job._checkpoint(
-            "job.end_once", self._name, "failed", described(error), stored_error.store(error)
+            "job.end_once", self._name, outcome, described(error), stored_error.store(error)
         )
 
     def _abandon(self) -> None:

@@ -10,7 +10,7 @@ from .encode import Headers, Topics
 
 
 class KindOptions(TypedDict, total=False):
-    """The options of `Job.set_backoff`."""
+    """Defaults for the tasks of a kind, whichever program adds them. The options of a task come first."""
 
     retries: int | None
     """How often a task is retried after a failure. Default: 5."""

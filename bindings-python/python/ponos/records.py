@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "00516ebdc69359ee"
+SCHEMA = "96f2318c1fd6f744"
 
 
 class Announcement(Data, Generic[V]):
@@ -893,7 +893,7 @@ class Redriven(Data):
 
 @dataclass(frozen=True)
 class ResumePlan(Data):
-    """What a [resume](Task::resume_with) would do, by the names of checkpoints."""
+    """What a [resume](super::Task::resume_with) would do, by the names of checkpoints."""
 
     retried: list[str]
     """The steps and children that have failed, and run again."""

@@ -26,8 +26,10 @@ pub(crate) fn table(surface: &Surface, names: &Names<'_>) -> String {
             records.push(format!("    \"{name}.{}\": [{fields}]", snake(variant)));
         }
     }
+    let defaults = surface.options.get("KindOptions").into_iter().flat_map(|set| &set.fields);
+    let defaults = list(defaults.map(|field| pair(&field.name, &written(&field.kind))));
     format!(
-        "{{\n  \"operations\": {{\n{}\n  }},\n  \"records\": {{\n{}\n  }},\n  \"names\": {{\n{}\n  }}\n}}\n",
+        "{{\n  \"kind_options\": [{defaults}],\n  \"operations\": {{\n{}\n  }},\n  \"records\": {{\n{}\n  }},\n  \"names\": {{\n{}\n  }}\n}}\n",
         operations.join(",\n"),
         records.join(",\n"),
         names.json()

@@ -46,6 +46,9 @@ _log = log_text.logger("ponos.worker")
 class TaskDefaults(TaskOptions, KindOptions, total=False):
     """The options of `App.task`."""
 
+    on_dead: str | Callable[..., object] | None  # type: ignore[misc]
+    """A function of this app, or its kind. It gets a task for each dead letter, with the same arguments: see `KindOptions`."""
+
 
 class Decorator(Protocol):
     """What `app.task` returns if it is given a kind or defaults."""
@@ -134,6 +137,7 @@ class App(Generic[V]):
         self.strict = strict
         self._module = calling_module()
         self._defaults: dict[str, TaskDefaults] = {}
+        self._kinds: list[tuple[object, str]] = []
         self._schedules: dict[tuple[str | None, str], tuple[str, V, ScheduleOptions]] = {}
         self._starts: list[Callable[[], object]] = []
         self._stops: list[Callable[[], object]] = []
@@ -158,7 +162,8 @@ class App(Generic[V]):
         A function that takes only a job, as the handlers of `Pool.work` do, stays as it is. A single parameter without an
         annotation is the job.
 
-        Errors: `InvalidError` if the kind has a handler, or for a task function in an app whose codec is not JSON.
+        Errors: `InvalidError` if the kind has a handler, for a task function in an app whose codec is not JSON, or if `on_dead`
+        is a function that this app does not have.
         """
         _refuse_unknown(defaults, TaskDefaults, "task")
         if callable(kind):
@@ -169,6 +174,8 @@ class App(Generic[V]):
         kind = function.__name__ if kind is None else kind
         if kind in self.handlers:
             raise InvalidError(f"the kind {kind!r} has two handlers; give one of them another name")
+        if callable(on_dead := defaults.get("on_dead")):
+            defaults = defaults | {"on_dead": self._kind_of(on_dead)}
         if isinstance(function, TaskFunction):  # it gets a second kind
             function = function._function
         handler, arguments = function, Arguments(function, kind, self.strict)
@@ -184,7 +191,14 @@ class App(Generic[V]):
                 self.middleware._enqueue.insert(0, self._add_defaults)
             self._defaults[kind] = defaults
         self.handlers[kind] = handler
+        self._kinds.append((function, kind))
         return function
+
+    def _kind_of(self, on_dead: object) -> str:
+        for function, kind in self._kinds:
+            if function == on_dead:
+                return kind
+        raise InvalidError(f"on_dead takes a kind, or what `task` of this app has returned, not {on_dead!r}")
 
     def _add_defaults(self, call: Enqueue) -> None:
         defaults = self._defaults.get(call.kind, {})

@@ -199,7 +199,9 @@ def _failure(error: BaseException) -> tuple[str, str]:
         for frame, line in traceback.walk_tb(error.__traceback__)
         if not frame.f_globals.get("__name__", "").startswith(("ponos.", "asyncio.", "contextlib"))
     ]
-    lines = [f"{_message(error)}\n", *traceback.StackSummary.extract(iter(frames[-FRAMES:])).format()]
+    # The members of a group come before the frames, because the worker keeps only the start of this text.
+    lines = [f"{_message(error)}\n", hosting.described_members(error)]
+    lines += traceback.StackSummary.extract(iter(frames[-FRAMES:])).format()
     if (cause := error.__cause__ if error.__suppress_context__ else error.__context__) is not None:
         lines.append(f"caused by {type(cause).__name__}: {_message(cause)}")
     return type(error).__name__, "".join(lines).rstrip()

@@ -25,6 +25,7 @@ Around = Callable[[Any], Any]
 ADDING = {
     "enqueue": ("kind", "payload"),
     "enqueue_statement": ("kind", "payload"),
+    "enqueue_and_notify": ("kind", "payload", "name", "message"),
     "enqueue_many": ("kind", "payloads"),
     "enqueue_batch": ("kind", "payloads", "then", "then_payload"),
     "enqueue_batch_with": ("kind", "payloads", "then", "then_payload"),
@@ -41,7 +42,7 @@ class Enqueue:
     method: Literal[
         "enqueue", "enqueue_many", "enqueue_batch", "enqueue_batch_with", "schedule", "call", "start"
     ]
-    """The method that was called. It is "enqueue" also for a task in a transaction of the program."""
+    """The method that was called. It is "enqueue" also for `enqueue_and_notify`, and for a task in a transaction of the program."""
     kind: str
     """The kind of the tasks."""
     payloads: list[Any]
@@ -73,8 +74,9 @@ class Middleware:
         self._handler: list[Around] = []
 
     def around_enqueue(self, function: F) -> F:
-        """Adds a function that takes an `Enqueue`. It runs around `enqueue`, `enqueue_many`, `enqueue_batch`, `enqueue_batch_with` and
-        `schedule` of a pool, and around `enqueue`, `call` and `start` of a job. If it raises before its `yield`, nothing is added.
+        """Adds a function that takes an `Enqueue`. It runs around `enqueue`, `enqueue_many`, `enqueue_batch`, `enqueue_batch_with`,
+        `enqueue_and_notify` and `schedule` of a pool, and around `enqueue`, `call` and `start` of a job.
+        If it raises before its `yield`, nothing is added.
 
         It also runs around `Pool.enqueue_statement`, which is never awaited, and `TaskFunction.enqueue_in`. It then ends before the commit.
 
@@ -145,8 +147,8 @@ class _Wrapped:
         if timeout is not None:
             hosting.check_timeout(inner, timeout)
         is_statement = method == "enqueue_statement"
-        # Middleware for an enqueue has to run in a transaction too.
-        shown: Any = "enqueue" if is_statement else method
+        # Middleware for an enqueue has to run however the task is added.
+        shown: Any = "enqueue" if is_statement or method == "enqueue_and_notify" else method
         call = Enqueue(shown, given["kind"], payloads, cast(TaskOptions, options))
 
         def send() -> Any:

@@ -25,7 +25,7 @@ Ask = Callable[[str, tuple[tuple[Any, ...], dict[str, Any]] | None], Future[Any]
 LEND = "lend"
 
 #: The members in which a task may be suspended.
-WAITS = {"sleep", "wait", "first", "call", "join", "_join_called"}
+WAITS = {"sleep", "wait", "next_message", "first", "call", "join", "_join_called"}
 
 
 class RemoteJob(sync.Job[Any], Job[Any]):  # type: ignore[misc]

@@ -25,6 +25,11 @@ class RetryOptions:
     """The pause before its first retry, in seconds."""
     time_limit: Annotated[float, _SECONDS] | None = None
     """After how many seconds an attempt has failed."""
+    retry_after_max: Annotated[float, _SECONDS] | None = None
+    """The longest pause before a retry, in seconds."""
+    on_dead: str | None = None
+    """The dotted path of a task that is added with the same arguments and queue when this one has failed for good.
+    Empty text ends that. The backend has no such option."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -40,7 +45,7 @@ class BackendOptions:
     retries: Annotated[int, _COUNT] = 0
     """How often a task is retried after a failure. Django's own backends do not retry."""
     retry_after: Annotated[float, _SECONDS] = 1.0
-    """The pause before the first retry, in seconds. It doubles with each failure, up to 5 minutes."""
+    """The pause before the first retry, in seconds. It doubles with each failure, up to `retry_after_max`."""
     time_limit: Annotated[float, _SECONDS] | None = None
     """After how many seconds an attempt has failed. Only a worker with `--processes` also stops the function."""
     tasks: dict[str, RetryOptions] = field(default_factory=dict)
@@ -53,6 +58,8 @@ class BackendOptions:
     """The alias of a Postgres database in `DATABASES`, which then stores the tasks. They commit with its transactions."""
     parameters: dict[str, str] = field(default_factory=dict)
     """Parameters for the URL that is made of `database`, such as `{"schema": "jobs"}`. They cannot name another database."""
+    retry_after_max: Annotated[float, _SECONDS] | None = None
+    """The longest pause before a retry, in seconds. Default: 5 minutes."""
 
 
 def read_options(alias: str, params: Mapping[str, Any]) -> BackendOptions:
@@ -87,4 +94,4 @@ def _convert(place: str, given: Any, wanted: Any) -> Any:
 def options_of_task(options: BackendOptions, path: str) -> dict[str, Any]:
     """The `RetryOptions` that hold for the task with this dotted path."""
     own = asdict(options.tasks.get(path, RetryOptions()))
-    return {name: getattr(options, name) if value is None else value for name, value in own.items()}
+    return {name: getattr(options, name, None) if value is None else value for name, value in own.items()}

@@ -46,7 +46,8 @@ def prepare(alias: str, queues: list[str]) -> str:
         raise ImproperlyConfigured(
             "there are no tasks: declare them with @task in the module tasks of an app"
         )
-    if unknown := backend.settings.tasks.keys() - tasks.keys():
+    on_dead = {own.on_dead for own in backend.settings.tasks.values() if own.on_dead}
+    if unknown := (backend.settings.tasks.keys() | on_dead) - tasks.keys():
         names = ", ".join(sorted(unknown))
         raise ImproperlyConfigured(f"TASKS[{alias!r}]['OPTIONS']['tasks'] names what is no task: {names}")
     plan = Plan(alias, queues, sorted({task.func.__module__ for task in tasks.values()}))
@@ -76,7 +77,9 @@ def _load(plan: Plan) -> App[Any]:
         for queue in plan.queues:
             kind = kind_of(queue, path)
             backend.app.handlers[kind] = _handler(backend, options["retries"])
-            defaults[kind] = options
+            defaults[kind] = options.copy()
+            if options["on_dead"]:
+                defaults[kind]["on_dead"] = kind_of(queue, options["on_dead"])
     backend.app.options["defaults"] = defaults
     backend.app.middleware.around_enqueue(_add_priority)
     globals()["app"] = backend.app

@@ -481,7 +481,7 @@ class ClientCalls:
         All open clients of the process share this clock, so run tests that move it one at a time. A store that is
         opened later begins with the true time.
 
-        Errors: `InvalidError` if the client was not opened with "memory://?clock=test".
+        Errors: `InvalidError` if the client was not opened with "clock=test".
         Cost: some microseconds for each timer that fires; idle time is skipped. It waits up to 5 s of real time for
         each run of a task. For a resident, and for a task with a `time_limit` before its first checkpoint, that is
         0.2 s.
@@ -2548,8 +2548,8 @@ class Pool(Held[V]):
         kind: str | None = None,
         tenant: str | None = None,
     ) -> list[ErrorGroup]:
-        """Groups the dead, parked and retrying tasks by their kind, their state and their error. The largest group is
-        first.
+        """Groups tasks by their kind, their state and the cause of their error. They are dead, parked or retrying, or
+        have a step that fails. The largest group is first.
 
         Args:
             state: Their state. Default: "dead", "parked" and "retrying".
@@ -2903,7 +2903,7 @@ class Pool(Held[V]):
         kind: str,
         payload: V,
         name: str,
-        message: V,
+        message: object,
         *,
         task_id: str | None = None,
         key: str | None = None,
@@ -2975,7 +2975,7 @@ class Pool(Held[V]):
                 kind,
                 self._encode(payload),
                 name,
-                self._encode(message),
+                encode_any(self._codec, message),
                 [
                     task_id,
                     key,
@@ -3240,7 +3240,7 @@ class Task(Held[V]):
         """
         return [CheckpointInfo(*each) for each in do(self._ask, "task.checkpoints")]
 
-    def notify(self, name: str, value: V) -> None:
+    def notify(self, name: str, value: object) -> None:
         """Sends a message to the mailbox of this name. Its handler gets all messages of a mailbox in order, each once:
         see `next_message`.
 
@@ -3249,16 +3249,37 @@ class Task(Held[V]):
         Consistency: when this returns, the message is stored with the task.
         Cost: one round trip.
         """
-        do(self._ask, "task.notify", name, self._encode(value))
+        do(self._ask, "task.notify", name, encode_any(self._codec, value))
 
-    def ask(self, name: str, value: V, within: float | timedelta) -> V:
+    @overload
+    def ask(self, name: str, value: object, within: float | timedelta, *, type: type[T]) -> T:
         """Sends a request to the mailbox of this name, and waits for the answer, at most for the time `within`.
+
+        Args:
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
         Errors: as `notify`; `NotFoundError` also if it gives no answer; `TimeoutError` if no answer came in time: the
         task may still process the request then.
         Cost: as `notify`, and the time of the handler.
         """
-        return (do(self._ask, "task.ask", name, self._encode(value), within)).decoded()
+
+    @overload
+    def ask(
+        self, name: str, value: object, within: float | timedelta, *, type: UnionType | None = None
+    ) -> Any: ...
+
+    def ask(self, name: str, value: object, within: float | timedelta, *, type: object = None) -> Any:
+        """Sends a request to the mailbox of this name, and waits for the answer, at most for the time `within`.
+
+        Args:
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
+
+        Errors: as `notify`; `NotFoundError` also if it gives no answer; `TimeoutError` if no answer came in time: the
+        task may still process the request then.
+        Cost: as `notify`, and the time of the handler.
+        """
+        found = do(self._ask, "task.ask", name, encode_any(self._codec, value), within)
+        return form_of(self._codec, name, type).result(found)
 
     def run_again(self) -> str:
         """Adds a new task with the kind, payload, tenant, key, priority, retries and headers of this one, and returns
@@ -6056,12 +6077,34 @@ class Job(Held[V]):
         """
         self._ask("job.again", self._encode(payload))
 
-    def next_message(self, name: str, *, timeout: float | timedelta | None = None) -> V | None:
+    @overload
+    def next_message(self, name: str, *, timeout: float | timedelta | None = None, type: type[T]) -> T | None:
         """Waits for the next message in the mailbox of this name, and returns it; nothing if the `timeout` is over
         first. Meanwhile the task is suspended, as in `sleep`.
 
         Args:
             timeout: How long it waits at most, counted from the first run that gets here. In seconds. Default: no limit.
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
+
+        Errors: as `sleep`.
+        Consistency: all runs get the same messages and time-outs.
+        Cost: a checkpoint, and another for a `timeout`.
+        """
+
+    @overload
+    def next_message(
+        self, name: str, *, timeout: float | timedelta | None = None, type: UnionType | None = None
+    ) -> Any: ...
+
+    def next_message(
+        self, name: str, *, timeout: float | timedelta | None = None, type: object = None
+    ) -> Any:
+        """Waits for the next message in the mailbox of this name, and returns it; nothing if the `timeout` is over
+        first. Meanwhile the task is suspended, as in `sleep`.
+
+        Args:
+            timeout: How long it waits at most, counted from the first run that gets here. In seconds. Default: no limit.
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
         Errors: as `sleep`.
         Consistency: all runs get the same messages and time-outs.
@@ -6069,7 +6112,7 @@ class Job(Held[V]):
         """
         with ThreadWait(self, name):
             found = do(self._ask, "job.next_message", name, [timeout])
-        return None if found is None else self._codec.decode_result(found.encoded())
+        return None if found is None else form_of(self._codec, name, type).result(found)
 
     def dead_letter(self) -> TaskInfo:
         """Returns the dead letter for which `on_dead` has added this task, as it was at its death.
@@ -6079,12 +6122,12 @@ class Job(Held[V]):
         """
         return TaskInfo(*do(self._ask, "job.dead_letter"))
 
-    def answer_to(self, name: str, answer: V) -> None:
+    def answer_to(self, name: str, answer: object) -> None:
         """Answers the last message of this mailbox, if its sender has asked. Otherwise it does nothing.
 
         Errors: `InvalidError` above `max_value`, and before the first message of that mailbox.
         """
-        self._ask("job.answer_to", name, self._encode(answer))
+        self._ask("job.answer_to", name, encode_any(self._codec, answer))
 
     @property
     def cancel_cause(self) -> str:
@@ -6107,14 +6150,20 @@ class Job(Held[V]):
         type: type[T],
         retries: int | None = None,
         timeout: float | timedelta | None = None,
+        retry_after: float | timedelta | None = None,
+        retry_after_max: float | timedelta | None = None,
+        retry_if: Callable[[BaseException], bool] | None = None,
     ) -> T:
         """Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
         does not call it. The result may be empty.
 
         Args:
             type: The type that the result is restored as. Default: the function's return annotation.
-            retries: After an error only the function is retried, so many times, with the pauses of the task. Then each run gets the last error as a `ConflictError`. Default: the error passes.
+            retries: After an error only the function is retried, so many times. Then each run gets a `ConflictError`, whose `__cause__` is a copy of the last error. Default: the error passes.
             timeout: How long each try may take. The function runs in a thread of its own, which is then left behind, and the try fails with `TimeoutError`. In seconds. Default: no limit.
+            retry_after: The pause before the first of its `retries`. It doubles with each failure. In seconds. Default: that of the task, or 1 s with `retry_after_max`.
+            retry_after_max: The longest pause between its `retries`. In seconds. Default: that of the task, or 5 min with `retry_after`.
+            retry_if: Whether an error of the function gets its `retries`. If not, it is stored at once. A `timeout` always gets them. Default: each error does.
 
         Errors: those of the function. If the handler fails with one, the next attempt calls the function again. If it
         goes on, later runs get a copy of the error, with its class, its text and its simple fields. `InvalidError` if
@@ -6134,6 +6183,9 @@ class Job(Held[V]):
         type: object = None,
         retries: int | None = None,
         timeout: float | timedelta | None = None,
+        retry_after: float | timedelta | None = None,
+        retry_after_max: float | timedelta | None = None,
+        retry_if: Callable[[BaseException], bool] | None = None,
     ) -> T: ...
 
     def once(
@@ -6144,14 +6196,20 @@ class Job(Held[V]):
         type: object = None,
         retries: int | None = None,
         timeout: float | timedelta | None = None,
+        retry_after: float | timedelta | None = None,
+        retry_after_max: float | timedelta | None = None,
+        retry_if: Callable[[BaseException], bool] | None = None,
     ) -> Any:
         """Calls a function and stores its result as a checkpoint. Each later run of the task gets the stored result, and
         does not call it. The result may be empty.
 
         Args:
             type: The type that the result is restored as. Default: the function's return annotation.
-            retries: After an error only the function is retried, so many times, with the pauses of the task. Then each run gets the last error as a `ConflictError`. Default: the error passes.
+            retries: After an error only the function is retried, so many times. Then each run gets a `ConflictError`, whose `__cause__` is a copy of the last error. Default: the error passes.
             timeout: How long each try may take. The function runs in a thread of its own, which is then left behind, and the try fails with `TimeoutError`. In seconds. Default: no limit.
+            retry_after: The pause before the first of its `retries`. It doubles with each failure. In seconds. Default: that of the task, or 1 s with `retry_after_max`.
+            retry_after_max: The longest pause between its `retries`. In seconds. Default: that of the task, or 5 min with `retry_after`.
+            retry_if: Whether an error of the function gets its `retries`. If not, it is stored at once. A `timeout` always gets them. Default: each error does.
 
         Errors: those of the function. If the handler fails with one, the next attempt calls the function again. If it
         goes on, later runs get a copy of the error, with its class, its text and its simple fields. `InvalidError` if
@@ -6162,7 +6220,9 @@ class Job(Held[V]):
         Cost: one round trip, which concurrent calls share; none if it is stored.
         """
         form = form_of(self._codec, name, type, run)
-        Once(self, name, run, form, retries, timeout).in_thread()
+        if (retry_after, retry_after_max, retry_if) != (None, None, None):
+            self._local("job.set_backoff", name, retries, retry_after, retry_after_max)
+        Once(self, name, run, form, retries, timeout, retry_if).in_thread()
         return form.decode(self._stored(name))
 
     # The job of a child process passes these on to its worker.
@@ -6176,6 +6236,9 @@ class Job(Held[V]):
 
     def _check_timeout(self, timeout: object) -> None:
         self._ask("job.check_timeout", [timeout])
+
+    def _local(self, operation: str, *args: object) -> Any:
+        return self._ask(operation, *args)
 
     def _tell(self, operation: str, *args: object) -> None:
         self._ask(operation, *args)

@@ -12,7 +12,12 @@ pub(super) fn kinds(out: &mut String, surface: &Surface) -> Result<(), String> {
     for operation in surface.objects.iter().flat_map(Object::adding_tasks) {
         let (mut takes, mut sends) = (String::new(), String::new());
         for (name, kind) in &operation.arguments[1..] {
-            let _ = write!(takes, "{} {}, ", camel(name), if kind.is_value() { "P" } else { written(kind) });
+            let typed = match name.as_str() {
+                "payload" => "P",
+                _ if kind.is_value() => "any",
+                _ => written(kind),
+            };
+            let _ = write!(takes, "{} {typed}, ", camel(name));
             let _ = write!(sends, "{}, ", camel(name));
         }
         let options = operation.options.as_deref().and_then(|name| options::taken_by(surface, name));

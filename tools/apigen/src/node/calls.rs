@@ -19,8 +19,19 @@ const MIDDLEWARE: &str = "Adds middleware around the calls that add tasks, aroun
     outermost. It applies to this object, and to the workers that it starts from now on.";
 
 /// The operations whose methods are in the template `durable`.
-const DURABLE: [&str; 6] =
-    ["job.recall", "job.wait", "job.call", "job.join", "task.signal", "task.signal_statement"];
+const DURABLE: [&str; 11] = [
+    "job.answer_to",
+    "job.next_message",
+    "pool.enqueue_and_notify",
+    "task.ask",
+    "task.notify",
+    "job.recall",
+    "job.wait",
+    "job.call",
+    "job.join",
+    "task.signal",
+    "task.signal_statement",
+];
 
 /// Whether a class of the binding extends this one.
 pub(super) fn is_extended(class: &Class<'_>) -> bool {

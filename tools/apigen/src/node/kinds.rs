@@ -18,7 +18,11 @@ pub(super) fn kinds(words: &Node, surface: &Surface, root: &Path) -> String {
     for operation in surface.objects.iter().flat_map(Object::adding_tasks) {
         let (mut takes, mut sends) = (String::new(), String::new());
         for (name, kind) in &operation.arguments[1..] {
-            let typed = if kind.is_value() { "P".to_owned() } else { written(surface, kind) };
+            let typed = match name.as_str() {
+                "payload" => "P".to_owned(),
+                _ if kind.is_value() => "unknown".to_owned(),
+                _ => written(surface, kind),
+            };
             let _ = write!(takes, "{}: {typed}, ", named(name, kind));
             let _ = write!(sends, "{}, ", named(name, kind));
         }

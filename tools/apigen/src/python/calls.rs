@@ -15,12 +15,22 @@ const CODEC: &str =
     "Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.";
 
 /// The operations that return the value of a checkpoint, which has a type of its own, and what their docs say of that.
-const READ_CHECKPOINT: [&str; 4] = ["job.recall", "job.wait", "job.call", "job.join"];
+const READ_CHECKPOINT: [&str; 6] =
+    ["job.recall", "job.wait", "job.call", "job.join", "job.next_message", "task.ask"];
 const TYPE: &str = "The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the \
 codec of the pool reads the value.";
 
-/// The operations that take a value whose type the receiver declares.
-const TAKE_ANY_VALUE: [&str; 4] = ["job.call", "job.start", "task.signal", "task.signal_statement"];
+/// The operations whose last value has a type that the receiver declares.
+const TAKE_ANY_VALUE: [&str; 8] = [
+    "job.answer_to",
+    "job.call",
+    "job.start",
+    "pool.enqueue_and_notify",
+    "task.ask",
+    "task.notify",
+    "task.signal",
+    "task.signal_statement",
+];
 
 /// The operation during which a handler lends its room.
 const LENDS: &str = "task.result";
@@ -89,8 +99,9 @@ fn passes(io: Form<'_>, operation: &Operation) -> (Vec<String>, Vec<String>) {
         // The kinds are those that there are handlers for.
         return (vec![takes], vec!["list(handlers)".to_owned()]);
     }
+    let last_value = operation.arguments.iter().rfind(|(_, kind)| kind.is_value()).map(|(name, _)| name);
     for (name, kind) in operation.arguments.iter().filter(|(_, kind)| !is_ticket(kind)) {
-        if kind.is_value() && TAKE_ANY_VALUE.contains(&operation.id.as_str()) {
+        if last_value == Some(name) && TAKE_ANY_VALUE.contains(&operation.id.as_str()) {
             takes.push(format!("{name}: object"));
             sends.push(format!("encode_any(self._codec, {name})"));
             continue;
@@ -215,7 +226,19 @@ fn checkpoint(out: &mut String, io: Form<'_>, operation: &Operation, takes: &str
     let docs = io.text(operation, "", &options, "        ");
     let call =
         if *waits { format!("{}do(self._ask, {sends})", io.awaits()) } else { format!("self._ask({sends})") };
-    *out += &render!("python/calls.py#checkpoint", io, function, takes, docs, call, waits);
+    let suspends = operation.marks.has("suspends");
+    let may_be_absent = suspends && operation.marks.has("lookup");
+    *out += &render!(
+        "python/calls.py#checkpoint",
+        io,
+        function,
+        takes,
+        docs,
+        call,
+        waits,
+        suspends,
+        may_be_absent
+    );
 }
 
 /// The sentence that names the unit of a result.

@@ -1,0 +1,91 @@
+package ponos
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+type statusError struct{ Status int }
+
+func (e *statusError) Error() string { return fmt.Sprint("status ", e.Status) }
+
+func statusOf(err error) int {
+	refused := new(statusError)
+	errors.As(err, &refused)
+	return refused.Status
+}
+
+func TestAnErrorThatIsNotRetriedIsTheCauseInEachRun(t *testing.T) {
+	quiet(t)
+	ctx := background(t, time.Minute)
+	pool := ok(PoolOf(ctx, open(t), "p", JSON[int]()))
+	var tries, runs atomic.Int32
+	charge := func(context.Context) (int, error) {
+		return 0, &statusError{[]int{503, 402, 400}[tries.Add(1)-1]}
+	}
+	seen := make(chan string, 2)
+	pay := func(ctx context.Context, job *Job[int]) (int, error) {
+		policy := OnceOptions{RetryAfter: time.Millisecond, RetryIf: func(err error) bool { return statusOf(err) >= 500 }}
+		_, refusal := OnceWithin(ctx, job, "wrong", policy, charge)
+		retries := 5
+		policy.Retries = &retries
+		_, err := OnceWithin(ctx, job, "charge", policy, charge)
+		if !errors.Is(err, ErrConflict) {
+			return 0, err
+		}
+		seen <- fmt.Sprint(errors.Is(refusal, ErrInvalid), statusOf(err))
+		if runs.Add(1) == 1 {
+			return 0, job.Postpone(time.Millisecond)
+		}
+		return 0, nil
+	}
+	ok(pool.Work(ctx, map[string]TaskHandler[int]{"pay": pay}))
+	ok(ok(pool.Enqueue(ctx, "pay", 0, Retries(0), RetryAfter(time.Hour))).Result(ctx))
+	equal(t, <-seen, "true 402")
+	equal(t, <-seen, "true 402")
+}
+
+func addNumbers(ctx context.Context, job *Job[any]) error {
+	for sum := int64(0); ; {
+		number, _, err := NextMessage[int64](ctx, job, "numbers", Forever)
+		if err != nil {
+			return err
+		}
+		sum += number
+		if err := AnswerTo(job, "numbers", durableReceipt{sum}); err != nil {
+			return err
+		}
+	}
+}
+
+func TestAHandlerAnswersTypedMessagesUntilItCompensates(t *testing.T) {
+	ctx := background(t, time.Minute)
+	pool := ok(PoolOf(ctx, open(t), "p", JSON[any]()))
+	counting := TaskKind[string, bool]{Name: "count"}
+	var undone atomic.Value
+	count := func(ctx context.Context, _ string, job *Job[any]) (bool, error) {
+		// As in an errgroup, the first error cancels the other branch.
+		group, cancel := context.WithCancelCause(ctx)
+		ends := make(chan error)
+		go func() { ends <- addNumbers(group, job) }()
+		go func() { ends <- job.Sleep(group, "end", time.Hour) }()
+		first := <-ends
+		cancel(first)
+		<-ends
+		_, err := job.Once(ctx, "undo", func() (any, error) { return undone.Swap(job.CancelCause()), nil })
+		return false, errors.Join(err, fmt.Errorf("counting: %w", first))
+	}
+	ok(pool.Work(ctx, map[string]TaskHandler[any]{"count": counting.Handler(count)}, Defaults("count", Compensates())))
+	task := ok(counting.EnqueueAndNotify(ctx, pool, "", "numbers", 1, TaskID("ann"), Retries(0)))
+	check(t, Notify(ctx, task, "numbers", 2))
+	equal(t, ok(Ask[durableReceipt](ctx, task, "numbers", 4, time.Minute)), durableReceipt{7})
+	check(t, task.Cancel(ctx))
+	_, err := task.Result(ctx)
+	fails(t, err, ErrConflict, false)
+	equal(t, ok(task.Info(ctx)).State, TaskCancelled)
+	equal(t, undone.Load(), "cancelled")
+}

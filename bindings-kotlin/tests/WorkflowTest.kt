@@ -1,0 +1,82 @@
+package tests
+
+import kotlinx.coroutines.coroutineScope
+import kotlinx.coroutines.launch
+import kotlinx.serialization.Serializable
+import kotlinx.serialization.json.JsonElement
+import org.junit.jupiter.api.Tag
+import org.junit.jupiter.api.Test
+import ponos.*
+import java.util.UUID
+import java.util.concurrent.ConcurrentLinkedQueue
+import kotlin.test.*
+import kotlin.time.Duration.Companion.hours
+import kotlin.time.Duration.Companion.milliseconds
+import kotlin.time.Duration.Companion.minutes
+
+@Serializable
+data class RunningTotal(val sum: Long)
+
+private class StatusException(val status: Int) : Exception("status $status")
+
+@Tag("pool")
+class WorkflowTest {
+    private val replaying = "memory://${UUID.randomUUID()}?replay=always"
+    private val kind = TaskKind.json<String, Int>("workflow")
+
+    @Test
+    fun `an error that is not retried is the cause in each run`() = story(replaying) { client ->
+        val pool = client.pool("p", Codec.json<JsonElement>())
+        val statuses = ConcurrentLinkedQueue(listOf(503, 402, 400))
+        val isOutage = { error: Exception -> error is StatusException && error.status >= 500 }
+        pool.work {
+            on(kind) { job ->
+                try {
+                    job.once<Int>("charge", retries = 5, retryAfter = 1.milliseconds, retryIf = isOutage) {
+                        throw StatusException(statuses.remove())
+                    }
+                } catch (stored: PonosException.Conflict) {
+                    val cause = assertIs<StatusException>(stored.cause)
+                    job.sleep("nap", 1.milliseconds)
+                    cause.status
+                }
+            }
+        }
+        assertEquals(402, pool.enqueue(kind, "", retries = 0, retryAfter = 1.hours).result())
+    }
+
+    @Test
+    fun `a handler answers typed messages until it compensates`() = story(replaying) { client ->
+        val pool = client.pool("p", Codec.json<JsonElement>())
+        val undone = ConcurrentLinkedQueue<String>()
+        pool.work(defaults = mapOf(kind.name to KindOptions(compensates = true))) {
+            on(kind) { job ->
+                try {
+                    coroutineScope {
+                        launch { addNumbers(job) }
+                        launch { job.sleep("end", 1.hours) }
+                    }
+                    0
+                } catch (cancel: PonosException.Conflict) {
+                    job.once("undo") { undone.add(job.cancelCause) }
+                    throw cancel
+                }
+            }
+        }
+        val task = pool.enqueueAndNotify(kind, "", "numbers", 1L, taskId = "ann", retries = 0)
+        task.notify("numbers", 2L)
+        assertEquals(RunningTotal(7), task.ask<Long, RunningTotal>("numbers", 4, 1.minutes))
+        task.cancel()
+        assertFailsWith<PonosException.Conflict> { task.result() }
+        assertEquals(TaskState.CANCELLED, task.info().state)
+        assertEquals(listOf("cancelled"), undone.toList())
+    }
+
+    private suspend fun addNumbers(job: PonosJob<String>) {
+        var sum = 0L
+        while (true) {
+            sum += job.nextMessage<Long>("numbers") ?: return
+            job.answerTo("numbers", RunningTotal(sum))
+        }
+    }
+}

@@ -1,0 +1,68 @@
+// Retry policies, mailboxes and compensation.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { json, open, text, typedJson } from "@ponos/ponos";
+
+const LIMIT = { timeout: 120_000 };
+const HOUR_MS = 3_600_000;
+
+class Refused extends Error {
+  constructor(status) {
+    super(`status ${status}`);
+    this.status = status;
+  }
+}
+
+async function replaying(context, codec) {
+  const client = await open(`memory://${crypto.randomUUID()}?replay=always`);
+  context.after(() => client.close());
+  return await client.pool("p", { codec });
+}
+
+test("an error that is not retried is the cause in each run", LIMIT, async (context) => {
+  const pool = await replaying(context, json());
+  const statuses = [503, 402, 400];
+  const charge = () => Promise.reject(new Refused(statuses.shift()));
+  const policy = { retryAfterMs: 1, retryAfterMaxMs: 2, retryIf: (error) => error.status >= 500 };
+  await pool.work({
+    async pay(job) {
+      await assert.rejects(job.once("wrong", charge, policy), /give retries too/);
+      const error = await job.once("charge", charge, { retries: 5, ...policy }).catch((error) => error);
+      assert.ok(error.cause instanceof Refused);
+      await job.sleep("nap", 1);
+      return [error.kind, error.cause.status];
+    },
+  });
+  const task = await pool.enqueue("pay", null, { retries: 0, retryAfterMs: HOUR_MS });
+  assert.deepEqual(await task.result(), ["conflict", 402]);
+});
+
+test("a handler answers typed messages until it compensates", LIMIT, async (context) => {
+  const pool = await replaying(context, text);
+  pool.use({ enqueue: ({ options }, next) => next({ ...options, headers: { by: "middleware" } }) });
+  const codec = typedJson(BigInt);
+  const undone = [];
+  async function add(job) {
+    for (let sum = 0n; ; ) {
+      sum += await job.nextMessage("numbers", { codec });
+      job.answerTo("numbers", { sum: Number(sum) }, { codec: json() });
+    }
+  }
+  async function count(job) {
+    try {
+      await Promise.any([add(job), job.wait("end")]);
+    } catch (error) {
+      await job.once("undo", () => void undone.push(job.cancelCause, job.header("by")));
+      throw error;
+    }
+  }
+  await pool.work({ count }, { defaults: { count: { compensates: true } } });
+  const task = await pool.enqueueAndNotify("count", "", "numbers", 1n, { taskId: "ann", retries: 0, codec });
+  await task.notify("numbers", 2n, { codec });
+  assert.deepEqual(await task.ask("numbers", 4n, LIMIT.timeout, { codec, answerCodec: json() }), { sum: 7 });
+  await task.cancel();
+  await assert.rejects(task.result(), { kind: "conflict" });
+  const { state, failures } = await task.info();
+  assert.deepEqual([state, failures, undone], ["cancelled", 0, ["cancelled", "middleware"]]);
+});
