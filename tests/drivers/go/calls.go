@@ -21,14 +21,18 @@ type call struct {
 
 // functions are those that need no object, and those of this driver.
 var functions = map[string]any{
-	"ConnectRing":   ponos.ConnectRingWith,
-	"JoinRing":      ponos.JoinRingWith,
-	"Merge":         ponos.Merge[[]byte],
-	"NewStep":       ponos.NewStep,
-	"Open":          ponos.OpenWith,
-	"Watch":         watch,
-	"filter key":    ponos.Exactly,
-	"filter prefix": ponos.Prefix,
+	"ConnectRing":           ponos.ConnectRingWith,
+	"JoinRing":              ponos.JoinRingWith,
+	"Merge":                 ponos.Merge[[]byte],
+	"NewStep":               ponos.NewStep,
+	"Open":                  ponos.OpenWith,
+	"Watch":                 watch,
+	"cancel_on_stop bool":   ponos.CancelOnStop,
+	"keep_checkpoints bool": ponos.KeepCheckpoints,
+	"compensates bool":      ponos.Compensates,
+	"on_dead String":        ponos.OnDead,
+	"filter key":            ponos.Exactly,
+	"filter prefix":         ponos.Prefix,
 	"part": func(l *ponos.Limiter, key string, cost int) ponos.Take {
 		return ponos.Take{Limiter: l, Key: key, Cost: cost}
 	},

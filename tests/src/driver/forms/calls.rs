@@ -141,7 +141,12 @@ impl Forms {
 
     /// The options that are given, by their names.
     fn options(&self, operation: &str, args: &Value, with: With<'_>) -> Value {
-        let mut known = self.pairs(&["operations", operation, "options"]);
+        self.options_among(&["operations", operation, "options"], operation, args, with)
+    }
+
+    /// The same for the options that the table lists at this path.
+    fn options_among(&self, path: &[&str], operation: &str, args: &Value, with: With<'_>) -> Value {
+        let mut known = self.pairs(path);
         if !self.language.takes_lists() {
             known.push(("codec", "String"));
         }
@@ -243,7 +248,8 @@ impl Forms {
     /// Options of tasks by their kind; Go has one option for each kind.
     fn defaults(&self, given: &Value, with: With<'_>) -> Value {
         let kinds = given.as_object().into_iter().flatten();
-        let kinds = kinds.map(|(kind, options)| (kind.clone(), self.options("pool.enqueue", options, with)));
+        let options_of = |given| self.options_among(&["kind_options"], "pool.work", given, with);
+        let kinds = kinds.map(|(kind, options)| (kind.clone(), options_of(options)));
         if self.language == Language::Go { kinds.map(|pair| json!(pair)).collect() } else { kinds.collect() }
     }
 
