@@ -14,6 +14,7 @@ import ponos.sync
 from ponos_testing.waiting import HANG_SECONDS
 
 from .cases import Case, Event
+from .generator import CANCEL, MAILBOX, messages_of
 from .worker_process import WorkerProcess
 
 PATIENCE_SECONDS = float(os.environ.get("PONOS_ORACLE_PATIENCE", HANG_SECONDS))
@@ -25,6 +26,7 @@ SUSPENSION_SECONDS = 2
 MAX_KILLS = 4
 SLOTS = 16
 LIVE_STATES = ("queued", "delayed", "running", "retrying", "waiting")
+PROGRAM_KINDS = ("program", "compensating program")
 
 
 class Batch:
@@ -61,7 +63,10 @@ class Batch:
         payload = {"case": number, "program": self.cases[number].program.number, "round": 0}
         # A task with a time limit is suspended as soon as it only waits.
         time_limit = 3_600 if self.disturbance == "suspended" else None
-        return self.pool.enqueue("program", payload, retries=9, retry_after=0.002, time_limit=time_limit)
+        # A program expects its cancel in one place, and this disturbance comes anywhere.
+        compensates = self.cases[number].program.compensates and self.disturbance != "cancelled"
+        kind = "compensating program" if compensates else "program"
+        return self.pool.enqueue(kind, payload, retries=9, retry_after=0.002, time_limit=time_limit)
 
     def plan(self) -> dict[str, object]:
         return {
@@ -99,6 +104,8 @@ class Batch:
                 self.disturb_gathered()
             elif self.have_all_ended():
                 return
+            elif not self.unfinished:
+                self.release_detached()
             last_look = time.monotonic()
 
     def have_all_ended(self) -> bool:
@@ -106,6 +113,12 @@ class Batch:
         while self.unfinished and self.unfinished[-1].info().state not in LIVE_STATES:
             self.unfinished.pop()
         return not self.unfinished and not any(self.pool.find(state=state).tasks for state in LIVE_STATES)
+
+    def release_detached(self) -> None:
+        for state in LIVE_STATES:
+            for child in self.pool.find(state=state, kind="detached child").tasks:
+                with suppress(ponos.ConflictError):  # it has the signal already
+                    self.pool.task(child.id).signal("parent has ended", None)
 
     def read_journal(self) -> None:
         for number, event in self.worker.new_events():
@@ -154,8 +167,8 @@ class Batch:
         if not self.kept_signals or now - self.last_search < QUIET_SECONDS:
             return
         self.last_search = now
-        page = self.pool.find(state="waiting", kind="program", max=len(self.tasks))
-        suspended = {task.id for task in page.tasks}
+        pages = [self.pool.find(state="waiting", kind=kind, max=len(self.tasks)) for kind in PROGRAM_KINDS]
+        suspended = {task.id for page in pages for task in page.tasks}
         for (number, key), (point, since) in list(self.kept_signals.items()):
             if self.tasks[number].id in suspended:
                 self.cases[number].points_hit.add(point)
@@ -168,7 +181,13 @@ class Batch:
         _, _, name = key.partition("/")
         # The task may have ended, or stopped waiting.
         with suppress(ponos.ConflictError):
-            self.tasks[number].signal(name, name)
+            if name.startswith(CANCEL):
+                self.tasks[number].cancel()
+            elif name.startswith(MAILBOX):
+                for message in messages_of(name):
+                    self.tasks[number].notify(name, message)
+            else:
+                self.tasks[number].signal(name, name)
         self.last_news = time.monotonic()
 
     def collect(self) -> None:
@@ -186,6 +205,6 @@ class Batch:
     def note_children_left(self) -> None:
         for state in LIVE_STATES:
             for child in self.pool.find(state=state).tasks:
-                if child.kind != "program":
+                if child.kind not in PROGRAM_KINDS:
                     payload = self.pool.task(child.id).payload()
                     self.cases[payload["case"]].state += f"; its child {payload['name']} is {state}"

@@ -15,6 +15,9 @@ MAX_DEPTH = 2
 HOUR_MS = 3_600_000
 #: How a run reports a call that returns no value.
 NOTHING = "nothing"
+#: What a program asks for is a signal, unless its name begins with one of these.
+MAILBOX = "mailbox"
+CANCEL = "cancel"
 
 #: The methods of `Generator` that make a statement, with their weights.
 FLAT_SHAPES = {"single_call": 6, "work": 1, "log": 1, "enqueue": 1, "retried_step": 0.5, "failed_child": 0.5}
@@ -34,7 +37,12 @@ SHAPES = FLAT_SHAPES | {
     "signal_timeout": 1,
     "durable_timeout": 2,
     "own_timeout": 1,
+    "stored_error": 1.5,
+    "messages": 2,
+    "detached_child": 1,
 }
+#: The share of the programs that end with the shape `compensated_cancel`.
+COMPENSATING_SHARE = 0.2
 
 
 @dataclass
@@ -68,6 +76,7 @@ class Program:
     source: str
     body: Block
     rounds: int
+    compensates: bool
 
     def predict(self, choose: Chooser) -> Prediction:
         prediction = Prediction(choose)
@@ -85,6 +94,10 @@ def sequence(*blocks: Block) -> Block:
     return Block("\n".join(block.source for block in blocks), predict)
 
 
+def messages_of(mailbox: str) -> list[str]:
+    return [f"{mailbox}-1", f"{mailbox}-2"]
+
+
 def listed(calls: list[Call]) -> str:
     return ", ".join(call.source for call in calls)
 
@@ -93,7 +106,8 @@ class Generator:
     """Makes one program, which depends only on the arguments."""
 
     def __init__(self, language: str, seed: int, number: int, without: frozenset[str]) -> None:
-        assert without <= SHAPES.keys(), f"the shapes are {list(SHAPES)}"
+        shapes = [*SHAPES, "compensated_cancel"]
+        assert without.issubset(shapes), f"the shapes are {shapes}"
         self.language = language
         self.number = number
         self.without = without
@@ -106,8 +120,12 @@ class Generator:
         rounds = 2 if self.random.random() < 0.1 else 1
         if rounds == 2:
             body = sequence(body, Block(self.render("again")))
+        may_compensate = rounds == 1 and "compensated_cancel" not in self.without
+        compensates = may_compensate and self.random.random() < COMPENSATING_SHARE
+        if compensates:
+            body = sequence(body, self.compensated_cancel())
         source = self.render("program", number=self.number, body=body.source)
-        return Program(self.number, source, body, rounds)
+        return Program(self.number, source, body, rounds, compensates)
 
     def block(self, length: int = 1) -> Block:
         weights = SHAPES if self.depth < MAX_DEPTH else FLAT_SHAPES
@@ -156,9 +174,10 @@ class Generator:
     def step(self) -> Block:
         return self.awaited(self.call("step"))
 
-    def decision(self, name: str, value: str) -> Block:
+    def decision(self, name: str, value: str, then: Block | None = None) -> Block:
         """Takes one of two ways, by what the handler has seen under this name."""
-        then, otherwise = self.step(), self.step()
+        then = then or self.step()
+        otherwise = self.step()
 
         def predict(prediction):
             taken = then if prediction.seen[prediction.key(name)] == value else otherwise
@@ -216,11 +235,21 @@ class Generator:
         join = Call("call", name, self.render("join", name=name))
         return sequence(start, self.block(), self.awaited(join))
 
+    def detached_child(self) -> Block:
+        """It has its effect after its parent has ended."""
+        name = self.name("orphan")
+
+        def predict(prediction):
+            prediction.effects.add(prediction.key(name))
+            prediction.see(name, "detached")
+
+        return Block(self.render("detach", name=name), predict)
+
     # Shapes with errors
 
-    def caught_error(self) -> Block:
+    def caught_error(self, template: str = "catch", options: str = "") -> Block:
         error = self.random.choice(ERRORS[self.language])
-        call = self.failing_step(error)
+        call = self.failing_step(error, options)
         body = self.block()
 
         def predict(prediction):
@@ -228,8 +257,32 @@ class Generator:
             prediction.see(call.name, f"{error}: {call.name}")
             body.predict(prediction)
 
-        source = self.render("catch", name=call.name, call=call.source, error=error, body=body.source)
+        source = self.render(template, name=call.name, call=call.source, error=error, body=body.source)
         return Block(source, predict)
+
+    def stored_error(self) -> Block:
+        """A retry would succeed, but the policy rules it out."""
+        return self.caught_error("catch stored", self.render("policy option", ms=1))
+
+    def compensated_cancel(self) -> Block:
+        """The cancel comes after a step, which has stored all earlier outcomes. So it has only one place."""
+        step = self.step()
+        name = self.name(CANCEL)
+        others = self.random.sample(["wait", "sleep", "call"], self.random.randint(0, 2))
+        calls = [
+            self.render(kind, name=self.name("never"), ms=HOUR_MS, kind="endless child") for kind in others
+        ]
+        calls.append(self.render("signal", name=name))
+        # A compensation whose last step has failed is retried, also if the handler has caught that error.
+        body = sequence(self.block(2), self.step())
+
+        def predict(prediction):
+            prediction.signal(name)
+            prediction.see(name, "cancelled")
+            body.predict(prediction)
+
+        source = self.render("compensate", name=name, calls=", ".join(calls), body=body.source)
+        return sequence(step, Block(source, predict))
 
     def retry_loop(self) -> Block:
         name = self.name("step")
@@ -254,7 +307,8 @@ class Generator:
         return self.awaited(call)
 
     def retried_step(self) -> Block:
-        return self.awaited(self.failing_step("Outage", self.render("retries option")))
+        options = self.render(self.random.choice(["retries option", "policy option"]), ms=self.short_ms())
+        return self.awaited(self.failing_step("Outage", options))
 
     def failed_child(self) -> Block:
         name = self.name("call")
@@ -332,6 +386,22 @@ class Generator:
         wait = Block(source, lambda prediction: prediction.see(call.name, call.value, NOTHING))
         return sequence(wait, self.decision(call.name, NOTHING))
 
+    def messages(self) -> Block:
+        """Two messages come in order, and a time-out loses neither."""
+        name = self.name(MAILBOX)
+        timed = self.render("message", name=name, options=self.render("timeout option", ms=self.short_ms()))
+        first, second = (
+            self.awaited(Call("message", message, self.render("message", name=name)))
+            for message in messages_of(name)
+        )
+
+        def predict(prediction):
+            prediction.signal(name)
+            prediction.see(name, messages_of(name)[0], NOTHING)
+
+        early = Block(self.render("see", name=name, call=timed), predict)
+        return sequence(early, self.decision(name, NOTHING, sequence(self.step(), first)), second)
+
     def durable_timeout(self) -> Block:
         """The time-out has to fire, may fire, or must not fire."""
         template = self.random.choice(["step", "call", "join"])
@@ -342,15 +412,17 @@ class Generator:
         if template == "step" and name not in possible:
             template = "endless step"
         call = self.render(template, name=name, ms=self.short_ms(), kind=kind, options=options)
+        # The step of a child has its name, and is not stored with the time-out of its parent.
+        sight = f"{name}_end" if template in ("call", "join") else name
 
         def predict(prediction):
-            outcome = prediction.see(name, *possible)
+            outcome = prediction.see(sight, *possible)
             prediction.step(name, is_awaited=outcome == name)
 
-        block = Block(self.render("catch kind", name=name, call=call, kind="timeout"), predict)
+        block = Block(self.render("catch kind", name=sight, call=call, kind="timeout"), predict)
         if template == "join":
             block = sequence(Block(self.render("start", name=name, kind=kind)), block)
-        return sequence(block, self.decision(name, "timeout"))
+        return sequence(block, self.decision(sight, "timeout"))
 
     def own_timeout(self) -> Block:
         """The language's time-out is no checkpoint, so it goes around a wait that never ends."""

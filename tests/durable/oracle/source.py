@@ -26,6 +26,27 @@ PYTHON = {
     """,
     "timeout option": ", timeout=$ms / 1000",
     "retries option": ", retries=9",
+    "policy option": ", retries=9, retry_after=$ms / 1000, retry_after_max=0.2, retry_if=run.is_outage",
+    "message": 'job.next_message(run.ask_for("$name")$options)',
+    "detach": """
+        await job.start("$name", "detached child", run.payload_for("$name"), detached=True)
+        await run.go_past("$name", "detached")
+    """,
+    "catch stored": """
+        try:
+            await run.see("$name", await $call)
+        except ponos.ConflictError as error:
+            await run.go_past("$name", run.describe(error.__cause__))
+            $body
+    """,
+    "compensate": """
+        try:
+            await asyncio.gather($calls)
+        except ponos.ConflictError:
+            await run.go_past("$name", job.cancel_cause)
+            $body
+            raise
+    """,
     "id option": ', task_id=run.unique("$name")',
     "step": 'job.once("$name", run.step("$name", $ms)$options)',
     "failing step": 'job.once("$name", run.step("$name", $ms, fails_once_with="$error")$options)',
@@ -139,6 +160,31 @@ JAVASCRIPT = {
     "again": "if (job.payload.round === 0) job.again({ ...job.payload, round: 1 });",
     "timeout option": ", { timeoutMs: $ms }",
     "retries option": ", { retries: 9 }",
+    "policy option": ", { retries: 9, retryAfterMs: $ms, retryAfterMaxMs: 200, retryIf: run.isOutage }",
+    "message": 'job.nextMessage(run.askFor("$name")$options)',
+    "detach": """
+        await job.start("$name", "detached child", run.payloadFor("$name"), { detached: true });
+        await run.goPast("$name", "detached");
+    """,
+    "catch stored": """
+        try {
+          await run.see("$name", await $call);
+        } catch (error) {
+          if (error.kind !== "conflict") throw error;
+          await run.goPast("$name", run.describe(error.cause));
+          $body
+        }
+    """,
+    "compensate": """
+        try {
+          await Promise.all([$calls]);
+        } catch (error) {
+          if (error.kind !== "conflict") throw error;
+          await run.goPast("$name", job.cancelCause);
+          $body
+          throw error;
+        }
+    """,
     "id option": ', { taskId: run.unique("$name") }',
     "step": 'job.once("$name", run.step("$name", $ms)$options)',
     "failing step": 'job.once("$name", run.step("$name", $ms, { failsOnceWith: "$error" })$options)',

@@ -87,12 +87,17 @@ def wrong_end(case: Case, prediction: Prediction) -> Iterator[str]:
     effects = {event.key for event in case.events if event.what in ("begin", "mail")}
     if extra := effects - prediction.effects - prediction.optional_effects:
         yield f"extra effects: {sorted(extra)}"
+    if lost := {event.key for event in case.events if event.value == "detached"} - effects:
+        yield f"lost detached children: {sorted(lost)}"
     if case.state == "cancelled" and case.setting.disturbance == "cancelled":
         return
-    if case.state != "done":
+    if case.state != ("cancelled" if case.program.compensates else "done"):
         yield f"not done: {case.state}"
         return
-    if case.result != prediction.result():
+    if case.program.compensates:
+        if unseen := prediction.seen.keys() - {event.key for event in case.events if event.what in SIGHTS}:
+            yield f"unfinished compensation: {sorted(unseen)}"
+    elif case.result != prediction.result():
         yield f"other result: {case.result}, not {prediction.result()}"
     if missing := prediction.effects - effects:
         yield f"missing effects: {sorted(missing)}"

@@ -54,12 +54,17 @@ export class Run {
 
   fail(error) {
     const isStopped = this.job.stopReason && !(error instanceof Outage);
-    if (isStopped || error.kind === "fenced") {
+    const hasCompensated = this.job.cancelCause && error.kind === "conflict";
+    if (isStopped || hasCompensated || error.kind === "fenced") {
       this.report("stop", "", this.describe(error));
       return;
     }
     failuresByCase.set(this.case, this.failures + 1);
     this.report("fail", "", this.describe(error));
+  }
+
+  isOutage(error) {
+    return error instanceof Outage;
   }
 
   key(name) {
@@ -78,7 +83,7 @@ export class Run {
     return `${error.constructor.name}: ${error instanceof OutOfStock ? error.item : error.message}`;
   }
 
-  /** Has the test send this signal. */
+  /** Has the test send this signal, the messages of this mailbox, or a cancel. */
   askFor(name, point = `before ${this.key(name)}`) {
     this.report("ask", this.key(name), point);
     return name;

@@ -58,11 +58,15 @@ class Run:
 
     def fail(self, error):
         is_stopped = self.job.stop_reason and not isinstance(error, Outage)
-        if is_stopped or isinstance(error, ponos.FencedError):
+        has_compensated = self.job.cancel_cause and isinstance(error, ponos.ConflictError)
+        if is_stopped or has_compensated or isinstance(error, ponos.FencedError):
             self.report("stop", value=self.describe(error))
             return
         failures_by_case[self.case] += 1
         self.report("fail", value=self.describe(error))
+
+    def is_outage(self, error):
+        return isinstance(error, Outage)
 
     def key(self, name):
         return f"{self.round}/{name}"
@@ -77,7 +81,7 @@ class Run:
         return f"{type(error).__name__}: {error.item if isinstance(error, OutOfStock) else error}"
 
     def ask_for(self, name, point=None):
-        """Has the test send this signal."""
+        """Has the test send this signal, the messages of this mailbox, or a cancel."""
         self.report("ask", self.key(name), point or f"before {self.key(name)}")
         return name
 

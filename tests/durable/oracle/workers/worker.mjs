@@ -28,6 +28,8 @@ function mail(job) {
 
 const handlers = {
   program,
+  "compensating program": program,
+  "detached child": (job) => job.wait("parent has ended").then(() => mail(job)),
   child: (job) => job.once(job.payload.name, new Run(job).step(job.payload.name, 0)),
   "failing child": (job) => job.giveUp("it cannot be done"),
   "endless child": (job) => job.wait("never"),
@@ -36,7 +38,8 @@ const handlers = {
 
 const client = await open(PLAN.url);
 const pool = await client.pool(PLAN.pool, { codec: json(), slots: PLAN.slots, leaseMs: PLAN.lease * 1000 });
-const options = { concurrency: PLAN.concurrency, graceMs: 600_000 };
+const defaults = { "compensating program": { compensates: true } };
+const options = { concurrency: PLAN.concurrency, graceMs: 600_000, defaults };
 let worker = await pool.work(handlers, options);
 for await (const _ of createInterface({ input: process.stdin })) {
   await worker.close();

@@ -42,8 +42,16 @@ async def mail(job):
     run.report("mail", run.key(job.payload["name"]), job.id)
 
 
+async def detached_child(job):
+    await job.wait("parent has ended")
+    await mail(job)
+
+
+DEFAULTS = {"compensating program": {"compensates": True}}
 HANDLERS = {
     "program": program,
+    "compensating program": program,
+    "detached child": detached_child,
     "child": child,
     "failing child": failing_child,
     "endless child": endless_child,
@@ -55,7 +63,7 @@ async def main():
     client = await ponos.open(PLAN["url"])
     pool = await client.pool(PLAN["pool"], codec=ponos.json, slots=PLAN["slots"], lease=PLAN["lease"])
     while True:
-        worker = await pool.work(HANDLERS, concurrency=PLAN["concurrency"], grace=600)
+        worker = await pool.work(HANDLERS, concurrency=PLAN["concurrency"], grace=600, defaults=DEFAULTS)
         if not await asyncio.to_thread(sys.stdin.readline):
             return
         await worker.close()
