@@ -179,9 +179,22 @@ fn a_worker_gets_the_turn_and_a_lone_task_starts_after_five_round_trips() {
 
 #[test]
 fn a_backlog_shares_commits_and_reads_ahead() {
+    check_costs_of_backlog(Some(0), 12_000);
+}
+
+#[test]
+fn the_record_of_a_task_costs_two_rows_and_no_call() {
+    check_costs_of_backlog(None, 12_300);
+}
+
+fn check_costs_of_backlog(keep_record_bytes: Option<u64>, max_rows_per_1000_tasks: usize) {
     const TASKS: usize = 8_000;
-    simulate(1, async |database| {
+    simulate(1, async move |database| {
         let (producer, tasks) = pool(&database, 9, false).await;
+        let mut options = WorkOptions::default();
+        options.keep_record_bytes = keep_record_bytes;
+        let handlers = Handlers::new().on("k", async |_: Job| Ok::<_, Error>(()));
+        tasks.work_with(handlers, options).await.unwrap().close().await;
         for _ in 0..TASKS / 1_000 {
             tasks
                 .enqueue_many("k", vec![Bytes::from(vec![0; 100]); 1_000], BatchOptions::default())
@@ -202,7 +215,7 @@ fn a_backlog_shares_commits_and_reads_ahead() {
         let Costs { calls, misses, commits, rows } = costs(&database);
         let costs = [calls, misses, commits, rows].map(|count| count * 1_000 / TASKS);
         assert!(
-            costs.iter().zip([120, 12, 25, 12_000]).all(|(cost, most)| *cost <= most),
+            costs.iter().zip([120, 12, 25, max_rows_per_1000_tasks]).all(|(cost, most)| *cost <= most),
             "for 1,000 tasks: {costs:?}"
         );
     });

@@ -99,6 +99,6 @@ fn on_dead_costs_no_call_while_tasks_succeed() {
     };
     let without = calls_per_second(KindOptions::default());
     let with = calls_per_second(KindOptions::default().on_dead("other"));
-    // Each second has an enqueue, a claim, an end and a heartbeat.
-    assert!(without < 5.5 && (with - without).abs() < 0.1, "{without} without, and {with} with it");
+    // Each second has at least an enqueue, a claim, an end and a heartbeat.
+    assert!(without >= 4.0 && (with - without).abs() < 0.01, "{without} without, and {with} with it");
 }

@@ -91,6 +91,9 @@ async def test_a_failing_step_is_shown_until_it_succeeds(shop, url):
     await order.result()
     assert await shop.problems() == []
     assert_each_once(shop, 1)
+    label = shop.pool.task(problem["task"])
+    assert (await label.checkpoints())[-1].failures >= 2
+    assert list((await label.plan_resume(forget=["print"])).repeated) == ["print"]
 
 
 @in_shop

@@ -107,7 +107,8 @@ pub struct TaskOptions {
     /// Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
     #[cfg_attr(apigen, zero_matters)]
     pub keep_result: Option<bool>,
-    /// The longest pause after a failure. Default: 5 min, or `retry_after` if that is longer.
+    /// The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind.
+    /// Default: 5 min, or `retry_after` if that is longer.
     #[cfg_attr(apigen, go_option = "JobOption")]
     pub retry_after_max: Option<Duration>,
     /// As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.

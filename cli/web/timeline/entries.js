@@ -90,13 +90,6 @@ function ofCheckpoint(checkpoint, task, child, now) {
   };
 }
 
-/** A sleep counts as done when its time has come, even if its task had ended before. @type {(checkpoint: View, task: View) => View} */
-function asAtEnd(checkpoint, { state, ended_at }) {
-  const { kind, began_at, took_ms } = checkpoint;
-  const wasCutShort = kind === "sleep" && ENDED_STATES.includes(state) && began_at + took_ms > ended_at;
-  return wasCutShort ? { ...checkpoint, state: "pending" } : checkpoint;
-}
-
 /** @type {(attempt: View, now: number) => Entry} */
 function ofAttempt({ attempt, outcome, started_at: start, took_ms, error }, now) {
   const isOpen = outcome === "running";
@@ -126,7 +119,7 @@ function present(task, checkpoints) {
 export function entriesOf(task, { checkpoints, children }) {
   const now = present(task, checkpoints);
   const childById = new Map(children.map((child) => [child.id, child]));
-  const calls = checkpoints.map((it) => ofCheckpoint(asAtEnd(it, task), task, childById.get(it.child), now));
+  const calls = checkpoints.map((it) => ofCheckpoint(it, task, childById.get(it.child), now));
   const attempts = /** @type {View[]} */ (task.attempts)
     .filter(({ outcome, started_at }) => outcome !== "done" && started_at)
     .map((attempt) => ofAttempt(attempt, now));

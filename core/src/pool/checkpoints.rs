@@ -239,7 +239,8 @@ impl Task {
             if matches!(task.head.state, records::State::Done | records::State::Cancelled) && !summary.keeps {
                 all.clear();
             }
-            let now = shared.engine.now();
+            // A sleep that the end of its task has cut short is not over.
+            let now = if task.head.state.has_ended() { task.head.at / 1_000 } else { shared.engine.now() };
             Ok(all.into_iter().map(|(name, stored)| CheckpointInfo::new(name, stored, now)).collect())
         };
         listed.await.map_err(self.at("task.checkpoints"))

@@ -206,7 +206,9 @@ impl Plan {
         }
         self.forget.push(name.clone());
         if is_step(checkpoint) {
-            let may_have_had_effect = checkpoint.failures == 0 || !checkpoint.child.is_empty();
+            let may_have_had_effect = checkpoint.state == CheckpointState::Done
+                || checkpoint.failures == 0
+                || !checkpoint.child.is_empty();
             let names = if may_have_had_effect { &mut self.shown.repeated } else { &mut self.shown.retried };
             names.push(name.to_string());
         }

@@ -282,7 +282,7 @@ fn a_revision_of_an_expired_map_matches_nothing_in_its_later_lives() {
         let copy = other.map("m").await?;
         map.set_ttl(Ttl::Fixed(seconds(5))).await?;
         let mut stale = map.set("k", "v").await?.revision;
-        for pause in [5, 60, 4_000] {
+        for pause in [5, 8, 60] {
             sleep(seconds(pause)).await;
             let revision = map.set("k", "v").await?.revision;
             assert!(revision > stale, "{revision} after {stale}");

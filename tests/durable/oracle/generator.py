@@ -273,8 +273,7 @@ class Generator:
             self.render(kind, name=self.name("never"), ms=HOUR_MS, kind="endless child") for kind in others
         ]
         calls.append(self.render("signal", name=name))
-        # A compensation whose last step has failed is retried, also if the handler has caught that error.
-        body = sequence(self.block(2), self.step())
+        body = self.block(2)
 
         def predict(prediction):
             prediction.signal(name)

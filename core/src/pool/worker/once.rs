@@ -400,7 +400,9 @@ impl Job {
         } else {
             self.run.journal.lock().replay.predict(call.state.id)
         };
-        self.record(name, Checkpoint { among, began: call.began(), ..self.done() }, result).await
+        // Operators see how many tries it has taken.
+        let failures = self.known(name, ONCE)?.map_or(0, |stored| stored.checkpoint.failures);
+        self.record(name, Checkpoint { among, failures, began: call.began(), ..self.done() }, result).await
     }
 
     /// Waits for the turn of an error that the handler gets.

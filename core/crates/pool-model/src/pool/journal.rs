@@ -171,7 +171,8 @@ impl Journal {
         if let Some(before) = self.get(&name).filter(|before| before.checkpoint.order > 0) {
             checkpoint.began = before.checkpoint.began;
         }
-        self.has_advanced |= checkpoint.failures == 0 && checkpoint.number() != Some(UNORDERED);
+        let has_failed = checkpoint.failures > 0 && checkpoint.state != CheckpointState::Done;
+        self.has_advanced |= !has_failed && checkpoint.number() != Some(UNORDERED);
         self.replay.go_live();
         self.written.insert(name.clone());
         self.learn(name, stored);

@@ -1,3 +1,5 @@
+//! Which checkpoints a retry runs again.
+
 use bytes::Bytes;
 
 use super::*;

@@ -73,12 +73,11 @@ impl Replay {
         errors.iter().any(|error| error.end.is_failure() && !outcomes.contains(&error.name))
     }
 
-    /// Whether the handler fails with the error of a function, or has made no call after one.
+    /// Whether the handler fails with the error of a function.
     #[must_use]
     pub fn ends_with_failed_function(&self) -> bool {
-        let Failures { errors, passed, blamed, .. } = &self.failures;
-        let mut failed = errors.iter().enumerate().filter(|(_, error)| error.end.is_failure());
-        failed.any(|(position, error)| position >= *passed || blamed.contains(&error.name))
+        let Failures { errors, blamed, .. } = &self.failures;
+        errors.iter().any(|error| error.end.is_failure() && blamed.contains(&error.name))
     }
 
     /// What a language needs to make the stored error of this function again.
