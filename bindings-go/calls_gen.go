@@ -683,7 +683,8 @@ func (m *Multistore[T]) Decode(entry StoreEntry) (T, error) {
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
-//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
+//     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options ...TaskOption) (*Task[T], error) {
 	add := func(ctx context.Context, options []TaskOption) (*Task[T], error) {
@@ -742,7 +743,8 @@ func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options .
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
-//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
+//     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, options ...TaskOption) (Batch, error) {
 	add := func(ctx context.Context, options []TaskOption) (Batch, error) {
@@ -800,7 +802,8 @@ func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, op
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
-//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
+//     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, then string, thenPayload T, options ...TaskOption) (Batch, error) {
 	add := func(ctx context.Context, options []TaskOption) (Batch, error) {
@@ -857,7 +860,8 @@ func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, t
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
-//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
+//     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 //   - [ThenPriority]: the Priority of the last task. Default: that of the batch.
 //   - [ThenVersion]: the Version of the last task. Default: that of the batch.
@@ -1059,7 +1063,8 @@ func (p *Pool[T]) Stop(ctx context.Context, key string, options ...TenantOption)
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
-//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
+//     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 //   - [Cron]: a cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for
 //     seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily" or "@every
@@ -1260,7 +1265,8 @@ func (p *Pool[T]) Shutdown(ctx context.Context) error {
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
-//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
+//     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func (p *Pool[T]) EnqueueStatement(ctx context.Context, kind string, payload T, options ...TaskOption) (Statement, error) {
 	add := func(ctx context.Context, options []TaskOption) (Statement, error) {
@@ -1614,7 +1620,8 @@ func (p *Pool[T]) Drain(ctx context.Context, worker string) error {
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
-//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
+//     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func (p *Pool[T]) EnqueueAndNotify(ctx context.Context, kind string, payload T, name string, message T, options ...TaskOption) (*Task[T], error) {
 	add := func(ctx context.Context, options []TaskOption) (*Task[T], error) {
@@ -3037,7 +3044,8 @@ func (j *Job[T]) Log(ctx context.Context, text string) error {
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
-//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
+//     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func (j *Job[T]) Enqueue(ctx context.Context, kind string, payload T, options ...TaskOption) (string, error) {
 	add := func(ctx context.Context, options []TaskOption) (string, error) {
@@ -3246,7 +3254,8 @@ func (j *Job[T]) First(ctx context.Context, name string, among []string, options
 //     Default: none.
 //   - [KeepResult]: whether its result is kept. If not, Result waits for its end and returns nothing. Default: as its kind
 //     says, or yes.
-//   - [RetryAfterMax]: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+//   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
+//     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func (j *Job[T]) Start(ctx context.Context, name string, kind string, payload T, options ...TaskOption) (string, error) {
 	add := func(ctx context.Context, options []TaskOption) (string, error) {

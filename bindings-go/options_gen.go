@@ -471,6 +471,8 @@ type ResumeOptions struct {
 	ForgetAll bool
 	// Keep: it forgets all but these.
 	Keep []string
+	// ForgetErrors: it and its children forget all stored errors, also those after which other steps have run.
+	ForgetErrors bool
 }
 
 func (o ResumeOptions) record() *record {
@@ -479,6 +481,7 @@ func (o ResumeOptions) record() *record {
 	given.add("forget_from", unless(o.ForgetFrom, ""))
 	given.add("forget_all", unless(o.ForgetAll, false))
 	given.add("keep", listed(o.Keep))
+	given.add("forget_errors", unless(o.ForgetErrors, false))
 	return given
 }
 
@@ -1046,7 +1049,8 @@ func AnyWorker() TaskOption { return option{"any_worker", true} }
 // says, or yes.
 func KeepResult(keep bool) TaskOption { return option{"keep_result", keep} }
 
-// RetryAfterMax: the longest pause after a failure. Default: 5 min, or RetryAfter if that is longer.
+// RetryAfterMax: the longest pause after a failure. The two pauses are one setting: a task that names one gets neither
+// from its kind. Default: 5 min, or RetryAfter if that is longer.
 func RetryAfterMax(d time.Duration) JobOption { return option{"retry_after_max", d} }
 
 // Detached: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.

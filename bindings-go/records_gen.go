@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "96f2318c1fd6f744"
+var schema = "eaa009dad642102c"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string

@@ -3755,8 +3755,13 @@ impl Options for api::ResultOptions {
 }
 
 impl Options for api::ResumeOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] =
-        &[("forget", None), ("forget_from", None), ("forget_all", None), ("keep", None)];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
+        ("forget", None),
+        ("forget_from", None),
+        ("forget_all", None),
+        ("keep", None),
+        ("forget_errors", None),
+    ];
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self {
@@ -3764,6 +3769,7 @@ impl Options for api::ResumeOptions {
             forget_from: args.option("forget_from")?,
             forget_all: args.option("forget_all")?,
             keep: args.option("keep")?,
+            forget_errors: args.option("forget_errors")?,
         })
     }
 }

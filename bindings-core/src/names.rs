@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "96f2318c1fd6f744";
+pub(crate) const SCHEMA: &str = "eaa009dad642102c";
 
 /// The options whose names in Go are more than a change of case.
 pub(crate) const GO_NAMES: &[(&str, &str)] = &[
@@ -85,6 +85,7 @@ pub(crate) const NAMES: &[&str] = &[
     "force",
     "forget",
     "forget_all",
+    "forget_errors",
     "forget_from",
     "from",
     "group",

@@ -1,6 +1,7 @@
 """Compensation, mailboxes and the records of finished tasks."""
 
 import asyncio
+from contextlib import suppress
 
 import ponos
 import pytest
@@ -63,15 +64,23 @@ async def test_a_running_step_ends_before_the_compensation_and_a_failed_one_is_r
     assert shop.steps_done() == {"refund": 1}
 
 
+async def cancel_itself(shop, job):
+    """With `replay=always`, the next call is in a run that knows of the cancel."""
+    await job.once("meanwhile", shop.pool.task(job.id).cancel)
+
+
+@pytest.mark.parametrize("tolerated", [(), (ponos.ConflictError,)])
+@pytest.mark.parametrize("url", ["memory://?replay=always"])
 @in_shop
-async def test_a_cancel_does_not_interrupt_the_compensation_of_another_error(shop, url):
+async def test_a_cancel_skips_no_compensation_of_another_error(shop, url, tolerated):
     async def order(job):
         try:
             await shop.step(job, "charge", retries=0)
         except ponos.ConflictError:
-            await job.once("meanwhile", shop.pool.task(job.id).cancel)
+            await cancel_itself(shop, job)
+            with suppress(*tolerated):
+                await shop.step(job, "apologise")
             await job.call("release", "release", 1)
-            await shop.step(job, "apologise")
             raise
 
     async def release(job):
@@ -81,6 +90,79 @@ async def test_a_cancel_does_not_interrupt_the_compensation_of_another_error(sho
     await shop.pool.work({"order": order, "release": release}, defaults=COMPENSATES)
     await until_state(await shop.pool.enqueue("order", 1), "dead")
     assert shop.steps_done() == {"release": 1, "apologise": 1}
+
+
+@pytest.mark.parametrize("url", ["memory://?replay=always"])
+@in_shop
+async def test_a_harmless_earlier_error_does_not_swallow_a_cancel(shop, url):
+    async def order(job):
+        with suppress(ConnectionError):
+            await shop.step(job, "coupon")
+        try:
+            await cancel_itself(shop, job)
+            await shop.step(job, "charge")
+        except ponos.ConflictError:
+            await shop.step(job, "release")
+            raise
+
+    shop.down = {"coupon"}
+    await shop.pool.work({"order": order}, defaults=COMPENSATES)
+    await until_state(await shop.pool.enqueue("order", 1), "cancelled")
+    assert shop.steps_done() == {"release": 1}
+
+
+async def in_task_group(*branches):
+    async with asyncio.TaskGroup() as group:
+        for branch in branches:
+            group.create_task(branch)
+
+
+@pytest.mark.parametrize(("join", "end"), [(asyncio.gather, "cancelled"), (in_task_group, "dead")])
+@in_shop
+async def test_the_slower_of_two_compensations_is_not_lost_in_silence(shop, url, join, end):
+    is_slow_one_running = asyncio.Event()
+    has_returned = asyncio.Event()
+
+    async def slow_refund():
+        is_slow_one_running.set()
+        await has_returned.wait()
+
+    async def branch(job, name, refund):
+        try:
+            await job.wait(name)
+        except ponos.ConflictError:
+            await job.once(f"refund {name}", refund)
+            await shop.step(job, f"release {name}")
+            raise
+
+    async def order(job):
+        try:
+            await join(branch(job, "fast", is_slow_one_running.wait), branch(job, "slow", slow_refund))
+        except ponos.ConflictError:
+            has_returned.set()
+            raise
+
+    await shop.pool.work({"order": order}, defaults=COMPENSATES)
+    task = await shop.pool.enqueue("order", 1)
+    await until_state(task, "waiting")
+    await task.cancel()
+    with pytest.raises(ponos.ConflictError, match="was cancelled" if end == "cancelled" else "was cut off"):
+        await task.result()
+    assert shop.steps_done()["release slow"] == (end == "cancelled")
+
+
+@in_shop
+async def test_a_message_that_starts_a_task_goes_to_the_successor_of_a_cancelled_one(shop, engine):
+    async def order(job):
+        await job.sleep("pause", job.payload)
+        return await job.next_message("add")
+
+    await shop.pool.work({"order": order}, defaults=COMPENSATES)
+    task = await shop.pool.enqueue("order", 3600, task_id="ann")
+    await until_state(task, "waiting")
+    await task.cancel()
+    successor = await shop.pool.enqueue_and_notify("order", 0, "add", "a pen", task_id="ann")
+    assert await successor.result() == "a pen"
 
 
 @in_shop

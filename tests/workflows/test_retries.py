@@ -157,16 +157,18 @@ async def test_a_child_that_was_replaced_by_another_step_is_not_retried(shop, ur
     assert shop.steps_done() == {"reserve": 1, "authorise": 1, "react": 1, "ship": 1}
 
 
+@pytest.mark.parametrize("flags", [["--forget", "pay"], ["--forget-errors"]])
 @in_shop
-async def test_an_error_that_a_step_has_followed_is_retried_only_by_its_name(shop, url):
+async def test_an_error_that_a_step_has_followed_is_retried_only_on_request(shop, url, flags):
     task = await failed_saga(shop, passes_error_on=True)
     assert 'otherwise forget "pay" in the retry' in (await task.why()).remedy
+    assert not [problem for problem in await shop.problems() if "delete" in problem["remedy"]]
     await task.resume()
     await until_state(task, "dead")
     code, _, notes = await shop.command("retry", "orders", task.id, "--from", "pay")
     assert code == 1
     assert 'repeats 1 finished step ("react")' in notes
-    await shop.retry("--kind", "order", "--forget", "pay", "--yes")
+    await shop.retry("--kind", "order", *flags, "--yes")
     await task.result()
     assert shop.steps_done() == {"reserve": 1, "authorise": 1, "react": 1, "card": 1, "ship": 1}
 
@@ -192,7 +194,8 @@ async def test_a_deleted_child_is_started_anew_only_by_its_name(shop, url):
     await shop.pool.delete_where(state="dead", kind="label")
     assert 'which repeats its steps, forget "label"' in (await task.why()).remedy
     shop.down = set()
-    await shop.retry(task.id, "--forget", "label")
+    assert (await shop.command("retry", "orders", task.id, "--forget", "label"))[0] == 1
+    await shop.retry(task.id, "--forget", "label", "--yes")
     await task.result()
     assert shop.steps_done() == {"pack": 1, "weigh": 2, "print": 1}
 
@@ -261,3 +264,68 @@ async def test_the_children_of_a_dead_parent_are_named_and_end_when_it_is_delete
     await task.delete()
     await shop.until_count("cancelled", 1)
     await shop.until_count("queued", 1)
+
+
+@pytest.mark.parametrize("compensates", [True, False])
+@in_shop
+async def test_the_retry_of_a_saga_with_plain_steps_ships_no_released_stock(shop, url, compensates):
+    async def order(job):
+        await shop.step(job, "reserve")
+        try:
+            await shop.step(job, "charge")
+        except ConnectionError:
+            await shop.step(job, "release")
+            shop.down = set()
+            raise
+        await shop.step(job, "ship")
+
+    shop.down = {"charge"}
+    await shop.pool.work({"order": order}, defaults={"order": {"compensates": compensates}})
+    task = await shop.pool.enqueue("order", 1, retries=5 if compensates else 0)
+    await until_state(task, "dead")
+    assert "again as a new one" in (await task.why()).remedy
+    await shop.command("retry", "orders", task.id)
+    await until_state(task, "dead")
+    assert shop.steps_done() == {"reserve": 1, "release": 1}
+
+
+@in_shop
+async def test_a_retry_adds_no_second_task_that_undoes_a_step(shop, url):
+    async def order(job):
+        try:
+            await shop.step(job, "charge", retries=0)
+        except ponos.ConflictError:
+            await job.enqueue("release", 1)
+            raise
+
+    shop.down = {"charge"}
+    await shop.pool.work({"order": order})
+    task = await shop.pool.enqueue("order", 1)
+    await until_state(task, "dead")
+    await task.resume()
+    await until_state(task, "dead")
+    assert len((await shop.pool.find(kind="release")).tasks) == 1
+
+
+@in_shop
+async def test_a_child_that_has_compensated_is_replaced(shop, url):
+    async def order(job):
+        async with asyncio.TaskGroup() as group:
+            group.create_task(job.call("hotel", "hotel", 1))
+
+    async def hotel(job):
+        await shop.step(job, "book")
+        await job.sleep("night", 3600 if shop.down else 0)
+
+    shop.down = {"night"}
+    await shop.pool.work({"order": order, "hotel": hotel}, defaults={"hotel": {"compensates": True}})
+    task = await shop.pool.enqueue("order", 1)
+    await shop.until_count("waiting", 2)
+    await shop.pool.cancel_where(kind="hotel")
+    await until_state(task, "dead")
+    assert (await shop.pool.error_groups())[0].error_pattern.endswith("was cancelled")
+    assert 'forget "hotel" in the retry' in (await task.why()).remedy
+    shop.down = set()
+    await task.resume(forget=["hotel"])
+    await task.result()
+    assert shop.steps_done() == {"book": 2}

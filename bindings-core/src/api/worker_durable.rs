@@ -43,6 +43,8 @@ pub struct ResumeOptions {
     /// It forgets all but these.
     #[cfg_attr(apigen, items = "names")]
     pub keep: Vec<String>,
+    /// It and its children forget all stored errors, also those after which other steps have run.
+    pub forget_errors: bool,
 }
 
 /// # Writes
@@ -305,6 +307,7 @@ impl ResumeOptions {
     pub(super) fn core(self) -> ponos::pool::ResumeOptions {
         let mut options = ponos::pool::ResumeOptions::default();
         options.forget = self.forget;
+        options.forget_errors = self.forget_errors;
         options.forget_from = self.forget_from;
         options.keep = Some(self.keep).filter(|keep| self.forget_all || !keep.is_empty());
         options

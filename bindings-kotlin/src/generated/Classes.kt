@@ -1759,8 +1759,8 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      */
@@ -1877,8 +1877,8 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      */
@@ -2002,8 +2002,8 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      */
@@ -2126,8 +2126,8 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      */
@@ -2246,8 +2246,8 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      * @param thenPriority The `priority` of the last task. Default: that of the batch.
@@ -2645,8 +2645,8 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      * @param cron A cron expression: minute, hour, day of the month, month, day of the week. With six
@@ -3068,8 +3068,8 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      */
@@ -3187,8 +3187,8 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      */
@@ -4091,8 +4091,8 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      */
@@ -4211,8 +4211,8 @@ public class Pool<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      */
@@ -4420,18 +4420,22 @@ public class Task<T : Any> internal constructor(
      * @param forgetFrom It forgets this one, and all that were stored after it.
      * @param forgetAll It forgets all.
      * @param keep It forgets all but these.
+     * @param forgetErrors It and its children forget all stored errors, also those after which other steps
+     * have run.
      */
     public suspend fun resume(
         forget: List<String> = emptyList(),
         forgetFrom: String? = null,
         forgetAll: Boolean = false,
         keep: List<String> = emptyList(),
+        forgetErrors: Boolean = false,
     ) {
         val options = listOf<Any?>(
             forget,
             forgetFrom,
             forgetAll,
             keep,
+            forgetErrors,
         )
         handle.call("task.resume", options)
     }
@@ -4444,6 +4448,8 @@ public class Task<T : Any> internal constructor(
      * @param forgetFrom It forgets this one, and all that were stored after it.
      * @param forgetAll It forgets all.
      * @param keep It forgets all but these.
+     * @param forgetErrors It and its children forget all stored errors, also those after which other steps
+     * have run.
      */
     public suspend fun resumeWith(
         payload: T,
@@ -4451,12 +4457,14 @@ public class Task<T : Any> internal constructor(
         forgetFrom: String? = null,
         forgetAll: Boolean = false,
         keep: List<String> = emptyList(),
+        forgetErrors: Boolean = false,
     ) {
         val options = listOf<Any?>(
             forget,
             forgetFrom,
             forgetAll,
             keep,
+            forgetErrors,
         )
         handle.call("task.resume_with", codec.write(payload), options)
     }
@@ -4648,18 +4656,22 @@ public class Task<T : Any> internal constructor(
      * @param forgetFrom It forgets this one, and all that were stored after it.
      * @param forgetAll It forgets all.
      * @param keep It forgets all but these.
+     * @param forgetErrors It and its children forget all stored errors, also those after which other steps
+     * have run.
      */
     public suspend fun planResume(
         forget: List<String> = emptyList(),
         forgetFrom: String? = null,
         forgetAll: Boolean = false,
         keep: List<String> = emptyList(),
+        forgetErrors: Boolean = false,
     ): ResumePlan {
         val options = listOf<Any?>(
             forget,
             forgetFrom,
             forgetAll,
             keep,
+            forgetErrors,
         )
         val answer = handle.call("task.plan_resume", options)
         return answer.asResumePlan()
@@ -7121,8 +7133,8 @@ public class PonosJob<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      */
@@ -7442,8 +7454,8 @@ public class PonosJob<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      * @param timeout How long it waits at most, counted from the first run that gets here. Then the child
@@ -7565,8 +7577,8 @@ public class PonosJob<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      * @param timeout How long it waits at most, counted from the first run that gets here. Then the child
@@ -7697,8 +7709,8 @@ public class PonosJob<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      */
@@ -7816,8 +7828,8 @@ public class PonosJob<T : Any> internal constructor(
      * trace. At most 16 KiB. Default: none.
      * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
      * nothing. Default: as its kind says, or yes.
-     * @param retryAfterMax The longest pause after a failure. Default: 5 min, or `retryAfter` if that is
-     * longer.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
      */

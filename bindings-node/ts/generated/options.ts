@@ -639,6 +639,8 @@ export interface ResumeOptions extends CallOptions {
   forgetAll?: boolean | undefined;
   /** It forgets all but these. */
   keep?: readonly string[] | undefined;
+  /** It and its children forget all stored errors, also those after which other steps have run. */
+  forgetErrors?: boolean | undefined;
 }
 
 /** Which entries of a map are read. */
@@ -921,7 +923,10 @@ export interface TaskOptions extends CallOptions {
    * says, or yes.
    */
   keepResult?: boolean | undefined;
-  /** The longest pause after a failure. Default: 5 min, or `retryAfterMs` if that is longer. */
+  /**
+   * The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from
+   * its kind. Default: 5 min, or `retryAfterMs` if that is longer.
+   */
   retryAfterMaxMs?: number | undefined;
   /** As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then. */
   detached?: boolean | undefined;

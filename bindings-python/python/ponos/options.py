@@ -118,7 +118,9 @@ class ScheduleOptions(TypedDict, total=False):
     or yes.
     """
     retry_after_max: float | timedelta | None
-    """The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer."""
+    """The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its
+    kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
+    """
     detached: bool
     """As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then."""
     cron: str | None
@@ -235,7 +237,9 @@ class TaskOptions(TypedDict, total=False):
     or yes.
     """
     retry_after_max: float | timedelta | None
-    """The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer."""
+    """The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its
+    kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
+    """
     detached: bool
     """As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then."""
 

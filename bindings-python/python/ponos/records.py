@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "96f2318c1fd6f744"
+SCHEMA = "eaa009dad642102c"
 
 
 class Announcement(Data, Generic[V]):

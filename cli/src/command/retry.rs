@@ -36,8 +36,11 @@ pub(crate) struct Retry {
     /// Forget all checkpoints
     #[arg(long)]
     forget_all: bool,
+    /// Also retry the failed steps and children after which other steps have run
+    #[arg(long)]
+    forget_errors: bool,
     /// Add a new task with the same input, also for one that is done
-    #[arg(long, conflicts_with_all = ["with_payload", "forget", "from", "forget_all"])]
+    #[arg(long, conflicts_with_all = ["with_payload", "forget", "from", "forget_all", "forget_errors"])]
     as_new: bool,
     #[command(flatten)]
     change: Change,
@@ -48,6 +51,7 @@ impl Retry {
         let mut options = ResumeOptions::default();
         options.forget.clone_from(&self.forget);
         options.forget_from.clone_from(&self.from);
+        options.forget_errors = self.forget_errors;
         options.keep = self.forget_all.then(Vec::new);
         options
     }

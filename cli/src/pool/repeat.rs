@@ -42,11 +42,13 @@ impl Repeat {
         if let Some(risk) = &plan.risk {
             return Ok(Some(Self { text: format!("{risk}; {text}"), is_meant: false }));
         }
-        // Who retries from a failed step wants to repair that, and may not know of the parallel ones behind it.
+        // Who names a failed step wants to repair that, and may not know of the finished ones behind it or in its child.
+        let is_named = |name: &String| {
+            options.forget_errors || options.forget.iter().chain(&options.forget_from).any(|it| it == name)
+        };
         let checkpoints = task.checkpoints().await?;
-        let is_repair = checkpoints
-            .iter()
-            .any(|it| options.forget_from.as_ref() == Some(&it.name) && it.state == CheckpointState::Failed);
+        let is_repair =
+            checkpoints.iter().any(|it| is_named(&it.name) && it.state == CheckpointState::Failed);
         Ok(Some(Self { text, is_meant: !is_repair }))
     }
 }

@@ -7,7 +7,7 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, excerpt};
 use ponos_model::map::value::Deadline;
 use ponos_pool_model::pool::NEVER;
-use ponos_pool_model::pool::checkpoint::{CANCEL_SIGNAL, StepFailure};
+use ponos_pool_model::pool::checkpoint::StepFailure;
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::{self, Cause, Head, State};
 use ponos_pool_model::pool::task::{Options, is_shadow};
@@ -250,8 +250,9 @@ impl Shared {
     #[boxed]
     pub(super) async fn infos(&self, tasks: &[records::Task]) -> Result<Vec<TaskInfo>> {
         let keys = |task: &records::Task| {
-            let cancel = keys::parts(task).then(part::STEP).then(CANCEL_SIGNAL);
-            error_keys(task).into_iter().chain([keys::parts(task).then(part::PROGRESS), cancel])
+            error_keys(task)
+                .into_iter()
+                .chain([keys::parts(task).then(part::PROGRESS), keys::cancel_signal(task)])
         };
         let keys: Vec<_> = tasks.iter().filter(|task| task.head.has_parts).flat_map(keys).collect();
         let (mut parts, mut infos) = (self.get(&keys).await?.into_iter(), Vec::new());

@@ -81,7 +81,7 @@ impl Task {
         {
             Ok(Reply::OldRelease(())) => Err(Error::conflict(OLD_RELEASE)),
             Err(error) if error.kind() == ErrorKind::Conflict => {
-                Err(Error::conflict("the task has ended, or is a resident"))
+                Err(Error::conflict("the task has ended or is ending, or is a resident"))
             }
             // Otherwise a limit on waiting tasks has refused the start.
             Err(error) if error.kind() == ErrorKind::Limited && shared.task(&self.id).await?.is_some() => {

@@ -16,7 +16,7 @@ use ponos_pool_model::pool::records::{Cause, State, Task};
 use ponos_pool_model::pool::repair::Remedy;
 
 use super::patience::Patience;
-use super::resume_plan::{Child, Plan, ResumeOptions};
+use super::resume_plan::{Child, Plan, ResumeOptions, ResumePlan};
 use super::shared::{Shared, after};
 
 /// How many generations are followed. Tasks with own ids can be each other's children.
@@ -28,12 +28,21 @@ const TASKS_AT_ONCE: usize = 250;
 /// One call that resumes tasks.
 pub(super) struct Repair<'a> {
     shared: &'a Shared,
+    /// See [`ResumeOptions::forget_errors`].
+    forgets_errors: bool,
     /// The tasks that it has resumed, or below which it has resumed one.
     changed: BTreeSet<TaskId>,
     /// The tasks that it has tried, with the refusal if there was one.
     tried: BTreeMap<TaskId, Option<Error>>,
     /// Parents by id, each with the children that it still needs.
     parents: BTreeMap<TaskId, Option<(Task, BTreeSet<TaskId>)>>,
+}
+
+/// A child that its workflow has done without.
+pub(super) struct Abandonment {
+    pub(super) reason: String,
+    /// That workflow, if it was given up and may still be repaired.
+    given_up: Option<Task>,
 }
 
 /// Whether an error says only that the task is not as the plan has seen it.
@@ -61,10 +70,17 @@ fn parent_of(task: &Task) -> Option<Origin> {
 
 impl<'a> Repair<'a> {
     pub(super) const fn new(shared: &'a Shared) -> Self {
-        Self { shared, changed: BTreeSet::new(), tried: BTreeMap::new(), parents: BTreeMap::new() }
+        Self {
+            shared,
+            forgets_errors: false,
+            changed: BTreeSet::new(),
+            tried: BTreeMap::new(),
+            parents: BTreeMap::new(),
+        }
     }
 
-    pub(super) async fn resume_one(mut self, plan: Plan) -> Result<()> {
+    pub(super) async fn resume_one(mut self, plan: Plan, forgets_errors: bool) -> Result<()> {
+        self.forgets_errors = forgets_errors;
         let id = plan.task.id.clone();
         self.resume_families(vec![plan]).await?;
         self.tried.remove(&id).flatten().map_or(Ok(()), Err)
@@ -75,8 +91,8 @@ impl<'a> Repair<'a> {
         let mut wanted = Vec::new();
         for task in tasks {
             match self.abandonment(&task).await? {
-                Some(reason) => {
-                    tracing::warn!(pool = self.shared.id.name, id = ?task.id, reason, "a task is retried only by its id")
+                Some(Abandonment { reason, .. }) => {
+                    tracing::warn!(pool = self.shared.id.name, id = ?task.id, reason, "a task is retried only by its id");
                 }
                 None => wanted.push(task),
             }
@@ -88,7 +104,7 @@ impl<'a> Repair<'a> {
 
     /// Says why the success of this child could double an effect of its workflow.
     #[boxed]
-    pub(super) async fn abandonment(&mut self, task: &Task) -> Result<Option<String>> {
+    pub(super) async fn abandonment(&mut self, task: &Task) -> Result<Option<Abandonment>> {
         let mut child = task.clone();
         for _ in 0..MAX_GENERATIONS {
             let Some(Origin { relation: Relation::Child, id }) = child.origin() else { break };
@@ -97,8 +113,19 @@ impl<'a> Repair<'a> {
             }
             match &self.parents[&id] {
                 Some((parent, needed)) if needed.contains(&child.id) => child = parent.clone(),
-                _ => {
-                    return Ok(Some(format!("its workflow {} has gone on or ended without it", quoted(&id))));
+                parent => {
+                    let parent = parent.as_ref().map(|(parent, _)| parent.clone());
+                    let given_up =
+                        parent.filter(|parent| matches!(parent.head.state, State::Dead | State::Parked));
+                    let what = if given_up.is_some() {
+                        "has run other steps after its failure"
+                    } else {
+                        "has gone on or ended without it"
+                    };
+                    return Ok(Some(Abandonment {
+                        reason: format!("its workflow {} {what}", quoted(&id)),
+                        given_up,
+                    }));
                 }
             }
         }
@@ -119,7 +146,7 @@ impl<'a> Repair<'a> {
     }
 
     async fn plans(&self, tasks: &[Task]) -> Result<Vec<Plan>> {
-        let options = ResumeOptions::default();
+        let options = ResumeOptions { forget_errors: self.forgets_errors, ..ResumeOptions::default() };
         let mut plans = Vec::new();
         for tasks in tasks.chunks(TASKS_AT_ONCE) {
             let reads: Vec<_> =
@@ -156,7 +183,9 @@ impl<'a> Repair<'a> {
             let children: Vec<Task> = children.into_values().collect();
             let mut of_children = self.plans(&children).await?;
             // A child that would repeat its steps is retried only by its id.
-            of_children.retain(|plan| plan.shown.risk.is_none());
+            of_children.retain(|plan| {
+                plan.shown.risk.is_none() || (self.forgets_errors && !plan.checkpoints.is_empty())
+            });
             self.resume_with_children(&mut of_children, generations - 1).await?;
         }
         // Tasks of one key start in their order.
@@ -276,19 +305,45 @@ impl<'a> Repair<'a> {
 }
 
 impl Shared {
+    /// What a plan shows, with the obstacle of a failed child if it has none of its own.
+    #[boxed]
+    pub(super) async fn with_obstacle_below(
+        &self,
+        mut plan: Plan,
+        forgets_errors: bool,
+    ) -> Result<ResumePlan> {
+        let repair = Repair { forgets_errors, ..Repair::new(self) };
+        let mut shown = std::mem::take(&mut plan.shown);
+        for _ in 0..MAX_GENERATIONS {
+            let failed = plan.children.iter().find(|child| child.has_failed && shown.obstacle.is_none());
+            let failed = Vec::from_iter(failed.map(|child| child.task.clone()));
+            let Some(below) = repair.plans(&failed).await?.pop() else { break };
+            let reason = below.shown.obstacle.as_ref().or(below.shown.risk.as_ref());
+            shown.obstacle =
+                reason.map(|reason| format!("in its child {}, {reason}", quoted(&below.task.id)));
+            plan = below;
+        }
+        Ok(shown)
+    }
+
     /// What to do about a task that was given up, if a plain retry would not help or could do harm.
     #[boxed]
     pub(super) async fn advice_against_retry(&self, task: &Task) -> Result<Option<String>> {
-        if let Some(reason) = Repair::new(self).abandonment(task).await? {
-            return Ok(Some(format!(
-                "{reason}, so a retry could double an effect: delete the task {}",
-                quoted(&task.id)
-            )));
+        if let Some(Abandonment { reason, given_up }) = Repair::new(self).abandonment(task).await? {
+            return Ok(Some(match given_up {
+                Some(workflow) => {
+                    format!("{reason}: keep this task, and repair the task {}", quoted(&workflow.id))
+                }
+                None => format!(
+                    "{reason}, so a retry could double an effect: delete the task {}",
+                    quoted(&task.id)
+                ),
+            }));
         }
-        match self.plan(task.clone(), &ResumeOptions::default(), Bytes::new()).await {
-            Ok(plan) => Ok(plan.shown.obstacle.map(|obstacle| format!("fix the cause; {obstacle}"))),
-            Err(error) if error.kind() == ErrorKind::Conflict => Ok(Some(error.message().to_owned())),
-            Err(error) => Err(error),
-        }
+        let plan = match self.plan(task.clone(), &ResumeOptions::default(), Bytes::new()).await {
+            Err(error) if error.kind() == ErrorKind::Conflict => return Ok(Some(error.message().to_owned())),
+            plan => self.with_obstacle_below(plan?, false).await?,
+        };
+        Ok(plan.obstacle.or(plan.risk).map(|advice| format!("fix the cause; {advice}")))
     }
 }

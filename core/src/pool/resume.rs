@@ -49,7 +49,7 @@ impl Task {
                     "a task with a new payload keeps the checkpoints of the old one: say which to keep or to forget"
                 );
             }
-            Repair::new(shared).resume_one(plan).await
+            Repair::new(shared).resume_one(plan, options.forget_errors).await
         };
         resumed.await.map_err(self.at("task.resume"))
     }
@@ -63,8 +63,9 @@ impl Task {
             let _pass = self.shared.enter()?;
             let task = self.shared.or_gone(self.shared.task(&self.id).await?).await?;
             let abandoned = Repair::new(&self.shared).abandonment(&task).await?;
-            let shown = self.shared.plan(task, &options, Bytes::new()).await?.shown;
-            Ok(ResumePlan { risk: abandoned.or(shown.risk), ..shown })
+            let plan = self.shared.plan(task, &options, Bytes::new()).await?;
+            let shown = self.shared.with_obstacle_below(plan, options.forget_errors).await?;
+            Ok(ResumePlan { risk: abandoned.map(|it| it.reason).or(shown.risk), ..shown })
         };
         planned.await.map_err(self.at("task.plan_resume"))
     }

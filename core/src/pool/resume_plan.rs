@@ -5,8 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
+use ponos_pool_model::pool::TaskId;
 use ponos_pool_model::pool::checkpoint::{CANCEL_SIGNAL, Checkpoint, CheckpointState, awaited_by_timeout};
 use ponos_pool_model::pool::journal::Snapshot;
+use ponos_pool_model::pool::keys;
 use ponos_pool_model::pool::mailbox::mailbox_of;
 use ponos_pool_model::pool::records::{Cause, State, Task};
 use ponos_pool_model::pool::repair::{Diagnosis, Remedy, is_step};
@@ -26,6 +28,8 @@ pub struct ResumeOptions {
     pub forget_from: Option<String>,
     /// It forgets all but these.
     pub keep: Option<Vec<String>>,
+    /// It and its children forget all stored errors, also those after which other steps have run.
+    pub forget_errors: bool,
 }
 
 impl ResumeOptions {
@@ -101,6 +105,10 @@ pub(super) struct Child {
     pub(super) has_failed: bool,
 }
 
+fn was_ended_from_outside(task: &Task) -> bool {
+    task.head.state == State::Cancelled || task.head.cause == Cause::Expired
+}
+
 impl Shared {
     #[boxed]
     pub(super) async fn diagnose(&self, task: &Task) -> Result<Diagnosis> {
@@ -128,8 +136,7 @@ impl Shared {
         let unfinished =
             all.iter().filter(|(_, it)| !it.child.is_empty() && it.state != CheckpointState::Done);
         let ids: Vec<_> = unfinished.map(|(_, checkpoint)| checkpoint.child.clone()).collect();
-        let children: BTreeMap<_, _> =
-            self.tasks(&ids).await?.into_iter().map(|child| (child.id.clone(), child)).collect();
+        let children = self.resumable_children(&ids).await?;
 
         let mut plan = Plan {
             task,
@@ -144,7 +151,10 @@ impl Shared {
             // Otherwise the handler would not even wait for a forgotten child.
             let is_timeout_of_chosen =
                 awaited_by_timeout(name).is_some_and(|awaited| chosen.contains(awaited));
-            if chosen.contains(name) || is_timeout_of_chosen {
+            let is_chosen_error = options.forget_errors
+                && checkpoint.state == CheckpointState::Failed
+                && matches!(diagnosis.remedy(name, checkpoint), Remedy::WentPast(_));
+            if chosen.contains(name) || is_timeout_of_chosen || is_chosen_error {
                 plan.add_chosen(name, checkpoint, child);
             } else if !options.keep.iter().flatten().any(|kept| kept == name) {
                 plan.add_unchosen(name, checkpoint, child, &diagnosis);
@@ -172,9 +182,19 @@ impl Shared {
         Ok(plan)
     }
 
+    /// Those of these tasks that exist, and that have not undone their steps.
+    async fn resumable_children(&self, ids: &[TaskId]) -> Result<BTreeMap<TaskId, Task>> {
+        let children = self.tasks(ids).await?;
+        let cancels: Vec<_> = children.iter().map(keys::cancel_signal).collect();
+        let with_cancels = children.into_iter().zip(self.get(&cancels).await?);
+        let resumable =
+            with_cancels.filter(|(child, cancel)| cancel.is_none() || !was_ended_from_outside(child));
+        Ok(resumable.map(|(child, _)| (child.id.clone(), child)).collect())
+    }
+
     async fn check_can_resume(&self, task: &Task, keeps_cancel: bool) -> Result<()> {
         let is_cancelled = task.head.state == State::Cancelled;
-        if keeps_cancel && (is_cancelled || task.head.cause == Cause::Expired) {
+        if keeps_cancel && was_ended_from_outside(task) {
             return Err(Error::conflict("the task has compensated its steps: run it again as a new task"));
         }
         if !is_cancelled {
@@ -224,6 +244,13 @@ impl Plan {
         let shown = quoted(name);
         let obstacle = match (diagnosis.remedy(name, checkpoint), child) {
             (Remedy::Keep, _) => return,
+            (Remedy::RunsAgainAfter(step), _) => {
+                self.shown.risk = Some(format!(
+                    "{} has run after {shown}: if it has undone earlier steps, do not retry the task, but run it again as a new one",
+                    quoted(&step)
+                ));
+                return;
+            }
             (Remedy::Forget, _) => {
                 self.shown.retried.push(name.to_string());
                 return self.forget.push(name.clone());
@@ -235,13 +262,13 @@ impl Plan {
                 "the child {shown} has the old input: to start a new one, forget {shown} in the retry"
             ),
             (Remedy::RetryChild, None) => format!(
-                "the child {shown} is deleted: to start a new one, which repeats its steps, forget {shown} in the retry"
+                "the child {shown} is deleted or has compensated: to start a new one, which repeats its steps, forget {shown} in the retry"
             ),
             (Remedy::Unstorable, _) => format!(
                 "{shown} has had its effect, but no result is stored: to repeat it, forget {shown} in the retry"
             ),
             (Remedy::WentPast(step), _) => format!(
-                "{} has run after {shown} failed: if it has undone earlier steps, run the task again as a new one; otherwise forget {shown} in the retry",
+                "{} has run after {shown} failed: if it has undone earlier steps, run the task again as a new one; otherwise forget {shown} in the retry, or all errors",
                 quoted(&step)
             ),
         };

@@ -1315,7 +1315,7 @@ class Pool(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
-            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 
         Errors: `ConflictError` if its `unique` name is taken, or a task of another kind has its `task_id`;
@@ -1428,7 +1428,7 @@ class Pool(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
-            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 
         Errors: as `enqueue`. `InvalidError` also for another number of tasks, or more than 8 MiB; `LimitedError` if a
@@ -1536,7 +1536,7 @@ class Pool(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
-            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 
         Errors: as `enqueue_many`.
@@ -1648,7 +1648,7 @@ class Pool(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
-            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
             then_priority: The `priority` of the last task. Default: that of the batch.
             then_version: The `version` of the last task. Default: that of the batch.
@@ -1937,7 +1937,7 @@ class Pool(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
-            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
             cron: A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily" or "@every 90s".
             zone: The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". Default: UTC.
@@ -2251,7 +2251,7 @@ class Pool(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
-            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 
         Errors: `InvalidError` as for `enqueue`, and on other engines; `ClosedError`.
@@ -2960,7 +2960,7 @@ class Pool(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
-            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 
         Errors: `InvalidError` without a `task_id`, or with `unique` or `after`; `ConflictError` if the task is a dead
@@ -3117,6 +3117,7 @@ class Task(Held[V]):
         forget_from: str | None = None,
         forget_all: bool = False,
         keep: Topics = (),
+        forget_errors: bool = False,
     ) -> None:
         """Starts it again after it was given up, parked or cancelled, with all its retries. With a failing step, or to
         forget checkpoints, it may also be "waiting".
@@ -3130,11 +3131,12 @@ class Task(Held[V]):
             forget_from: It forgets this one, and all that were stored after it.
             forget_all: It forgets all.
             keep: It forgets all but these.
+            forget_errors: It and its children forget all stored errors, also those after which other steps have run.
 
         Errors: `ConflictError` in another state, after a compensation, and for a cancelled task that is a resident or
         followed others; `InvalidError` for the name of a checkpoint that it does not have.
         """
-        do(self._ask, "task.resume", [forget, forget_from, forget_all, keep])
+        do(self._ask, "task.resume", [forget, forget_from, forget_all, keep, forget_errors])
 
     def resume_with(
         self,
@@ -3144,6 +3146,7 @@ class Task(Held[V]):
         forget_from: str | None = None,
         forget_all: bool = False,
         keep: Topics = (),
+        forget_errors: bool = False,
     ) -> None:
         """Starts it again as `resume` does, with another payload. If the options do not say which checkpoints it keeps,
         a warning names them.
@@ -3153,12 +3156,13 @@ class Task(Held[V]):
             forget_from: It forgets this one, and all that were stored after it.
             forget_all: It forgets all.
             keep: It forgets all but these.
+            forget_errors: It and its children forget all stored errors, also those after which other steps have run.
         """
         do(
             self._ask,
             "task.resume_with",
             payload if isinstance(payload, bytes) else self._encode(payload),
-            [forget, forget_from, forget_all, keep],
+            [forget, forget_from, forget_all, keep, forget_errors],
         )
 
     def why(self) -> Why:
@@ -3298,6 +3302,7 @@ class Task(Held[V]):
         forget_from: str | None = None,
         forget_all: bool = False,
         keep: Topics = (),
+        forget_errors: bool = False,
     ) -> ResumePlan:
         """Says what `resume` would run again with these options, and changes nothing.
 
@@ -3306,11 +3311,14 @@ class Task(Held[V]):
             forget_from: It forgets this one, and all that were stored after it.
             forget_all: It forgets all.
             keep: It forgets all but these.
+            forget_errors: It and its children forget all stored errors, also those after which other steps have run.
 
         Errors: as `resume`.
         Cost: about five round trips, and as many for each parent.
         """
-        return ResumePlan(*do(self._ask, "task.plan_resume", [forget, forget_from, forget_all, keep]))
+        return ResumePlan(
+            *do(self._ask, "task.plan_resume", [forget, forget_from, forget_all, keep, forget_errors])
+        )
 
     def watch_progress(self) -> Iterator[str]:
         """Yields the progress that its handler reports, until the task has ended: see `next_progress`."""
@@ -5491,7 +5499,7 @@ class Job(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
-            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 
         Errors: `FencedError` if another worker has the task by now: stop; those of the pool's `enqueue`.
@@ -5761,7 +5769,7 @@ class Job(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
-            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
             timeout: How long it waits at most, counted from the first run that gets here. Then the child is cancelled, unless another task has added it or waits for it. In seconds. Default: no limit.
             type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
@@ -5869,7 +5877,7 @@ class Job(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
-            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
             timeout: How long it waits at most, counted from the first run that gets here. Then the child is cancelled, unless another task has added it or waits for it. In seconds. Default: no limit.
             type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
@@ -5978,7 +5986,7 @@ class Job(Held[V]):
             any_worker: Its `key` only orders it, and any worker with room may run it. Default: it runs on the key's worker.
             headers: Names and values that its handler gets beside the payload, such as the context of a trace. At most 16 KiB. Default: none.
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
-            retry_after_max: The longest pause after a failure. In seconds. Default: 5 min, or `retry_after` if that is longer.
+            retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 
         Errors: those of the pool's `enqueue`, where each run gets a `ConflictError` again; `InvalidError` for a child

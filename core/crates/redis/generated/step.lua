@@ -4995,6 +4995,7 @@ commands[37] = function(command)
   if not task then return '\007' end
   local closed_by = record('>I8', get(parts_of(task) .. 'tf'))
   if task.state == 117 and closed_by == task.fence then return '\006' end
+  if starts > 0 and (task.cancelled == 1 or machine.cancel_signal(task)) then return '\006' end
   local counter = parts_of(task) .. 'tb' .. mailbox
   local count = record('>I8', get(counter)) or 0
   repeat

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_pool_model::pool::NEVER;
-use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind};
+use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, start_name};
 use ponos_pool_model::pool::command::{Call, Command};
 use ponos_pool_model::pool::journal::Wait;
 use ponos_pool_model::pool::keys::{self, Fields, Key, part};
@@ -20,11 +20,6 @@ use crate::pool::patience::with_room;
 use crate::pool::{NewTasks, Task, TaskOptions};
 
 const CALL: CheckpointKind = CheckpointKind::Call;
-
-/// The start of a child is in the order of calls only if it raises a cancel. Its own name is that of its `join`.
-fn name_of_start(child: &str) -> String {
-    format!("{child} (start)")
-}
 
 impl Job {
     /// Adds a child task, once, and waits for its result: [`Job::start`], and then [`Job::join`].
@@ -121,7 +116,7 @@ impl Job {
         self.note_time();
         self.run.journal.lock().replay.note_call(name);
         self.run.wakers.order.notify_one();
-        if self.was_interrupted(&name_of_start(name), None) {
+        if self.was_interrupted(&start_name(name), None) {
             return self.interrupt_start(name).await;
         }
         if let Some(stored) = self.reach(name, CALL)? {
@@ -168,7 +163,7 @@ impl Job {
 
     async fn interrupt_start(&self, name: &str) -> Result<Task> {
         self.run.journal.lock().free(name);
-        let name = name_of_start(name);
+        let name = start_name(name);
         let (call, _) = self.open_call(&name).await?;
         Err(self.raise_cancel(call, &name).await)
     }
@@ -249,6 +244,7 @@ impl Job {
         let own_id = id.as_deref().filter(|id| !id.is_empty());
         let is_beside_function = !self.run.functions.lock().is_empty();
         let fingerprint = self.run.journal.lock().replay.fingerprint(identity, own_id, &payload);
+        self.run.journal.lock().note_reaction();
         let earlier = self.run.journal.lock().replay.take_enqueued(fingerprint);
         if let Some(id) = earlier {
             self.adopt(&id);
@@ -266,6 +262,10 @@ impl Job {
         if !self.run.task.is_resident() {
             let enqueued = Enqueued { fingerprint, id: child.id.clone(), is_beside_function };
             self.run.journal.lock().replay.note_enqueued(enqueued);
+            // It may undo a step, and the handler is then about to fail without another checkpoint.
+            if self.run.journal.lock().has_stored_failure() {
+                self.store_events().await?;
+            }
         }
         Ok(child)
     }

@@ -1,17 +1,22 @@
 //! Raises a cancel or an expiry in a handler that compensates. `journal/cancel.rs` of the model decides in which calls.
 
+use std::sync::Arc;
+
 use ponos_base::handler::first_line;
 use ponos_macros::boxed;
-use ponos_model::error::{Error, Result};
-use ponos_pool_model::pool::checkpoint::{CANCEL_SIGNAL, EXPIRED};
+use ponos_model::error::{Error, Result, quoted};
+use ponos_pool_model::pool::checkpoint::{CANCEL_SIGNAL, EXPIRED, subject};
 use ponos_pool_model::pool::idleness::RUNNING_BRANCH_MS;
 use ponos_pool_model::pool::replay::PASS_OVER_MS;
-use ponos_pool_model::pool::replay::events::{CallEnd, Delivery};
+use ponos_pool_model::pool::replay::events::{CallEnd, Delivery, caught_name};
+use ponos_pool_model::pool::task::Outcome;
+use smol_str::SmolStr;
 
 use super::done::Done;
 use super::job::Job;
 use super::ordering::{OpenCall, TICK_MS, tick};
 use super::run::Run;
+use super::runner::Runner;
 
 /// The end of the error that the handler gets. By this it is recognised when the handler fails with it.
 const CANCEL_ADVICE: &str = "compensate, and then pass this error on";
@@ -98,8 +103,54 @@ impl Job {
     }
 }
 
+impl Runner {
+    /// Lets the other branches end their compensations, after the first has passed the cancel on.
+    #[boxed]
+    pub(super) async fn until_branches_end(self: &Arc<Self>, run: &Arc<Run>) {
+        let job = Job::new(self.clone(), run.clone()).uncounted();
+        let mut last_ends = None;
+        loop {
+            tick().await;
+            job.let_language_run().await;
+            let journal = run.journal.lock();
+            let is_quiet = last_ends.replace(journal.replay.ends()) == Some(journal.replay.ends());
+            if (is_quiet && journal.replay.open_calls() == 0 && !journal.is_working())
+                || journal.suspension().is_some()
+            {
+                return;
+            }
+        }
+    }
+
+    /// The outcome of a handler that has ended, if a compensation decides it.
+    pub(super) fn outcome_of_compensation(&self, run: &Run, ended: &Result<Done, String>) -> Option<Outcome> {
+        let is_compensated = has_compensated(run, ended);
+        let mut journal = run.journal.lock();
+        let Err(error) = ended else { return is_compensated.then_some(Outcome::Compensated) };
+        if journal.spare_compensations(first_line(error)) {
+            journal.stop(Outcome::Postponed(0));
+            return journal.suspension().cloned();
+        }
+        if is_compensated {
+            let Some(name) = journal.cut_compensation() else { return Some(Outcome::Compensated) };
+            return Some(Outcome::GiveUp(format!(
+                "the compensation {} was cut off, because another branch has passed the cancel on: let all branches end first",
+                quoted(name)
+            )));
+        }
+        // A retry of this function would go on without the steps that were undone after its error.
+        let is_undone = |name: &&SmolStr| {
+            journal.replay.is_blamed(name, first_line(error)) && journal.has_gone_past(name)
+        };
+        let compensates = self.handlers.compensates(&run.task.spec.kind) && journal.cancel_cause().is_none();
+        let name = journal.replay.failed_functions().find(is_undone).filter(|_| compensates)?.clone();
+        journal.replay.keep_errors(&name);
+        Some(Outcome::GiveUp(format!("{} has failed with: {error}", subject(&caught_name(&name)))))
+    }
+}
+
 /// Whether a handler has got its cancel, and has ended without a failure of its compensation.
-pub(super) fn has_compensated(run: &Run, ended: &Result<Done, String>) -> bool {
+fn has_compensated(run: &Run, ended: &Result<Done, String>) -> bool {
     let journal = run.journal.lock();
     match ended {
         _ if journal.cancel_cause().is_none() => false,

@@ -26,7 +26,6 @@ use ponos_pool_model::pool::task::{Options, Outcome, shadow};
 use tracing::Instrument;
 
 use super::branches;
-use super::compensation::has_compensated;
 use super::departure::warn_of_late_stop;
 use super::done::Done;
 use super::job::Job;
@@ -246,6 +245,9 @@ impl Runner {
         if run.stopped_at.get().is_none() && run.journal.lock().suspension().is_some() {
             Job::new(self.clone(), run.clone()).note_activity();
         }
+        if run.journal.lock().has_parallel_compensations() {
+            self.until_branches_end(run).await;
+        }
         if run.close_journal() {
             Box::pin(self.until_functions_end(run)).await;
         }
@@ -260,7 +262,7 @@ impl Runner {
         let declined = run.control.borrow().declined.clone();
         match declined.filter(|_| !is_given_up) {
             Some(reason) => self.decline(run, reason).await,
-            None if has_compensated(run, &ended) => Outcome::Compensated,
+            None if let Some(outcome) = self.outcome_of_compensation(run, &ended) => outcome,
             None => self.with_late_news(run, self.outcome(run, ended)).await,
         }
     }

@@ -29,6 +29,12 @@ impl Job {
             let number = self.run.mailboxes.lock().entry(name.into()).or_default().taken + 1;
             self.send_answer(name, None);
             let checkpoint = checkpoint_name(name, number);
+            if self.run.journal.lock().has_wait_for(&checkpoint) {
+                return Err(Error::invalid(format!(
+                    "an earlier call still waits for the mailbox {}: keep that call for the next race, or use one mailbox with a timeout",
+                    quoted(name)
+                )));
+            }
             if !self.ends_within(&checkpoint, timeout).await? {
                 return Ok(None);
             }

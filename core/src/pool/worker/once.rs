@@ -286,8 +286,13 @@ impl Job {
         match self.known(name, ONCE)? {
             Some(stored) if !stored.checkpoint.is_pending() => return Ok(Some(stored)),
             Some(stored) => {
-                self.until(&Wait { is_retry_pause: true, ..Wait::new(Vec::new(), stored.checkpoint.due) })
-                    .await?;
+                let is_spared = self.run.journal.lock().is_spared(name);
+                self.until(&Wait {
+                    is_retry_pause: true,
+                    is_spared,
+                    ..Wait::new(Vec::new(), stored.checkpoint.due)
+                })
+                .await?;
             }
             None => self.check_room(name, 0)?,
         }

@@ -201,10 +201,13 @@ impl Job {
         }
         let work = self.work(name)?;
         self.let_enqueues_catch_up().await;
-        if self.run.journal.lock().cancel_ends_step() {
-            return Err(Self::interruption());
+        {
+            let mut journal = self.run.journal.lock();
+            if journal.is_cancel_pending() && !journal.is_spared(name) {
+                return Err(Self::interruption());
+            }
+            journal.go_past_failures(name);
         }
-        self.run.journal.lock().go_past_failures(name);
         self.store_events().await?;
         self.check_open()?;
         if self.stop_reason() != Some(CancelLevel::Draining) {

@@ -224,6 +224,12 @@ pub fn timeout_name(awaited: &str, count: usize) -> String {
     format!("{awaited}{TIMEOUT_INFIX}{count})")
 }
 
+/// The start of a child is in the order of calls only if it raises a cancel. Its own name is that of its `join`.
+#[must_use]
+pub fn start_name(child: &str) -> String {
+    format!("{child} (start)")
+}
+
 /// The awaited checkpoint in such a name.
 #[must_use]
 pub fn awaited_by_timeout(name: &str) -> Option<&str> {

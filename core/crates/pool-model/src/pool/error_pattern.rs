@@ -10,7 +10,7 @@ const PLACEHOLDER: char = '…';
 /// stays, because it tells causes apart.
 #[must_use]
 pub fn error_pattern(error: &str) -> String {
-    let line = root_cause(error.trim_start().lines().next().unwrap_or_default());
+    let line = root_cause(headline(error));
     let is_in_word = |letter: char| letter.is_alphanumeric() || "-_.@/".contains(letter);
     let mut pattern = String::new();
     for piece in line.split_inclusive(|letter| !is_in_word(letter)) {
@@ -23,6 +23,16 @@ pub fn error_pattern(error: &str) -> String {
         }
     }
     pattern.chars().take(LONGEST).collect::<String>().trim_end().to_owned()
+}
+
+/// The first line; of a group of Python's exceptions, that of its last member.
+fn headline(error: &str) -> &str {
+    let first = error.trim_start().lines().next().unwrap_or_default();
+    if !first.contains("ExceptionGroup") {
+        return first;
+    }
+    let mut members = error.lines().filter_map(|line| line.trim_start().strip_prefix("| "));
+    members.rfind(|line| !line.is_empty() && !line.starts_with(' ')).unwrap_or(first)
 }
 
 /// The error of a step or a child without what its parents have put around it, so that all of them are in one group.

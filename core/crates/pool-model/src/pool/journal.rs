@@ -15,7 +15,7 @@ use super::NEVER;
 use super::checkpoint::{CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Seen, Stored, subject};
 use super::idleness::{Branches, Idleness, LINGER_MS, RECHECK_MS};
 use super::keys::Key;
-use super::replay::events::{Event, RunWrites, WentPast, step_after};
+use super::replay::events::{Event, RunWrites, WentPast, caught_name, step_after};
 use super::replay::{Replay, UNORDERED};
 use super::task::Outcome;
 
@@ -37,13 +37,15 @@ pub struct Wait {
     pub due: u64,
     /// Whether a function runs again after it.
     pub is_retry_pause: bool,
+    /// Whether a cancel leaves it alone.
+    pub is_spared: bool,
 }
 
 impl Wait {
     /// A wait for one of these checkpoints, or for this time.
     #[must_use]
     pub const fn new(names: Vec<SmolStr>, due: u64) -> Self {
-        Self { names, due, is_retry_pause: false }
+        Self { names, due, is_retry_pause: false, is_spared: false }
     }
 }
 
@@ -110,8 +112,10 @@ pub struct Journal {
     moves: u64,
     /// The stored failures that the handler has got since it last began a function.
     failures: Vec<SmolStr>,
-    /// Whether it has got one at all.
-    has_got_failure: bool,
+    /// All that it has got in this run.
+    all_failures: Vec<SmolStr>,
+    /// The checkpoints of errors after which this run has begun a step.
+    passed: BTreeSet<SmolStr>,
     has_limits: bool,
     has_advanced: bool,
     has_returned: bool,
@@ -247,6 +251,7 @@ impl Journal {
     pub fn reach(&mut self, name: &str) -> bool {
         self.moves += 1;
         self.unreached.remove(name);
+        self.note_reaction();
         self.note_usage(name, 0);
         self.used.insert(name.into())
     }
@@ -318,14 +323,25 @@ impl Journal {
 
     /// Notes that the handler gets the failure of a checkpoint, which every run would get.
     pub fn hand_out_failure(&mut self, name: &str) {
-        self.has_got_failure = true;
+        self.all_failures.push(name.into());
         self.failures.push(name.into());
     }
 
-    /// Logs that the handler begins this step although it has got stored errors.
+    /// Logs that the handler begins this step although it has got errors.
     pub fn go_past_failures(&mut self, step: &str) {
-        for name in &self.failures {
-            let Some(stored) = self.checkpoints.get(name) else { continue };
+        let caught: Vec<_> = self
+            .replay
+            .failed_functions()
+            .filter(|name| *name != step)
+            .map(|name| caught_name(name))
+            .collect();
+        let unstored =
+            if caught.is_empty() { BTreeMap::new() } else { self.checkpoints_of_unstored_errors() };
+        for name in self.failures.iter().chain(&caught) {
+            if !self.passed.insert(name.clone()) {
+                continue;
+            }
+            let Some(stored) = self.checkpoints.get(name).or_else(|| unstored.get(name)) else { continue };
             if step_after(name, &stored.checkpoint, self.replay.events()).is_none() {
                 let checkpoint_began = stored.checkpoint.began;
                 self.replay.log(Event::WentPast(WentPast {
@@ -335,6 +351,20 @@ impl Journal {
                 }));
             }
         }
+    }
+
+    /// Whether it has got a stored failure since it last began a function.
+    #[must_use]
+    pub const fn has_stored_failure(&self) -> bool {
+        !self.failures.is_empty()
+    }
+
+    /// Whether a run has begun a step after an error of this function.
+    #[must_use]
+    pub fn has_gone_past(&self, function: &str) -> bool {
+        let name = caught_name(function);
+        self.get(&name)
+            .is_some_and(|stored| step_after(&name, &stored.checkpoint, self.replay.events()).is_some())
     }
 
     /// The handler goes on after the failures that it has got.

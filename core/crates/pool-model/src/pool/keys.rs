@@ -8,6 +8,7 @@ pub(super) mod letter;
 use bytes::{Buf, BufMut, Bytes};
 use smol_str::SmolStr;
 
+use super::checkpoint::CANCEL_SIGNAL;
 use super::records::{KeyLimit, Routing, Spec, State, Task};
 use super::wire::Wire;
 use super::{TaskId, WorkerId};
@@ -338,6 +339,12 @@ pub fn name_and_tenant(entry: &[u8]) -> Option<(SmolStr, SmolStr)> {
 #[must_use]
 pub fn parts(task: &Task) -> Key {
     key(letter::PARTS).number(task.head.order).name(&*task.id)
+}
+
+/// The part with the value of the signal that asks a task to compensate.
+#[must_use]
+pub fn cancel_signal(task: &Task) -> Key {
+    parts(task).then(part::STEP).then(CANCEL_SIGNAL)
 }
 
 /// The names of parts. Those that begin with [`TRANSIENT`](part::TRANSIENT) are deleted when the task is done or cancelled.

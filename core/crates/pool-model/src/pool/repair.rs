@@ -10,7 +10,7 @@ use smol_str::SmolStr;
 use super::checkpoint::{Checkpoint, CheckpointKind, CheckpointState, awaited_by_timeout, subject};
 use super::journal::Snapshot;
 use super::replay::UNORDERED;
-use super::replay::events::step_after;
+use super::replay::events::{CAUGHT_SUFFIX, Event, step_after};
 
 /// What a retry does with a checkpoint.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,6 +23,8 @@ pub enum Remedy {
     RetryChild,
     /// Its error stays, because the handler has gone on to this step.
     WentPast(SmolStr),
+    /// Its function runs again as in any attempt, although the handler has gone on to this step.
+    RunsAgainAfter(SmolStr),
     /// Its function has succeeded, but the result could not be stored.
     Unstorable,
 }
@@ -89,6 +91,9 @@ impl Diagnosis {
         if checkpoint.state == TimedOut {
             return self.remedy_of_timeout(name);
         }
+        if let Some(function) = name.strip_suffix(CAUGHT_SUFFIX) {
+            return self.remedy_of_caught(name, function, checkpoint);
+        }
         if !is_step(checkpoint) || checkpoint.state == Done {
             return Remedy::Keep;
         }
@@ -106,6 +111,18 @@ impl Diagnosis {
             Done | TimedOut => false,
         };
         if is_wanted || self.is_blamed(name) { Remedy::RetryChild } else { Remedy::Keep }
+    }
+
+    fn remedy_of_caught(&self, name: &str, function: &str, checkpoint: &Checkpoint) -> Remedy {
+        let Snapshot { checkpoints, events, .. } = &self.snapshot;
+        let step = step_after(name, checkpoint, events).filter(|_| !checkpoints.contains_key(function));
+        let is_retried =
+            || events.iter().any(|event| matches!(event, Event::Retried(retried) if retried == function));
+        match step.cloned() {
+            Some(step) if self.is_blamed(name) => Remedy::WentPast(step),
+            Some(step) if is_retried() => Remedy::RunsAgainAfter(step),
+            _ => Remedy::Keep,
+        }
     }
 
     fn remedy_of_timeout(&self, name: &str) -> Remedy {

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::*;
 use crate::pool::checkpoint::Stored;
-use crate::pool::replay::events::{Event, WentPast};
+use crate::pool::replay::events::WentPast;
 use crate::pool::wire::Wire;
 
 fn child(state: CheckpointState) -> Checkpoint {

@@ -135,7 +135,11 @@ impl Replay {
                 Event::Failed(place) => replay.failures.last_failure = *place,
                 Event::Logged(line) => replay.lines.learn(*line),
                 Event::SlowBranch(time_ms) => replay.slowest_branch_ms = *time_ms,
-                Event::Suspended(_) | Event::WentPast(_) | Event::Interrupted(_) | Event::ErrorDetail(_) => {}
+                Event::Suspended(_)
+                | Event::WentPast(_)
+                | Event::Interrupted(_)
+                | Event::ErrorDetail(_)
+                | Event::Spared(()) => {}
             }
         }
         // What came behind a forgotten call may depend on its new outcome, which comes last.

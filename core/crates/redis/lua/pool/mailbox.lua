@@ -13,6 +13,7 @@ commands[<Command.Notify>] = function(command)
   if not task then return '<Reply.NotFound>' end
   local closed_by = record('<Layout.U64>', get(parts_of(task) .. '<Part.CLOSED>'))
   if task.state == <State.Running> and closed_by == task.fence then return '<Reply.Conflict>' end
+  if starts > 0 and (task.cancelled == 1 or machine.cancel_signal(task)) then return '<Reply.Conflict>' end
   local counter = parts_of(task) .. '<Part.MAILBOX>' .. mailbox
   local count = record('<Layout.U64>', get(counter)) or 0
   repeat

@@ -1,14 +1,16 @@
 //! Which calls of a handler that compensates get the error of its cancel.
 //!
 //! Guarantees: the cancel is raised once, in the call at which each branch stands, and every later run gets it in the same calls.
-//! A handler that has got another error may be compensating already, so only its sleeps and its waits for signals are ended.
+//!
+//! A handler that has got another error may be compensating for that already, which only its end shows. Then the steps that the cancel
+//! has hit are *spared*: the next run makes them, and gets the cancel one call later.
 
 use std::collections::BTreeSet;
 
 use smol_str::SmolStr;
 
 use super::{Journal, Wait};
-use crate::pool::checkpoint::{CANCEL_SIGNAL, CANCELLED, CheckpointKind, EXPIRED};
+use crate::pool::checkpoint::{CANCEL_SIGNAL, CANCELLED, CheckpointKind, EXPIRED, start_name};
 use crate::pool::replay::events::Event;
 
 #[derive(Debug, Default)]
@@ -17,18 +19,30 @@ pub(super) struct Cancel {
     calls: BTreeSet<SmolStr>,
     /// Whether all of them are known. Later calls are compensations.
     is_decided: bool,
-    is_raised: bool,
+    /// The calls that have raised it in this run.
+    raised: Vec<SmolStr>,
+    /// The calls whose errors the handler had got by then.
+    earlier_failures: Vec<SmolStr>,
+    /// Whether it has made a call since.
+    has_reacted: bool,
+    spared: BTreeSet<SmolStr>,
 }
 
 impl Journal {
     pub(super) fn load_cancel(&mut self) {
         let Some(signal) = self.checkpoints.get(CANCEL_SIGNAL) else { return };
+        let cancel = &mut self.cancel;
         for event in self.replay.events() {
-            if let Event::Interrupted((began, calls)) = event
-                && *began == signal.checkpoint.began
-            {
-                self.cancel =
-                    Cancel { calls: calls.iter().cloned().collect(), is_decided: true, is_raised: false };
+            match event {
+                Event::Interrupted((began, calls)) if *began == signal.checkpoint.began => {
+                    cancel.calls = calls.iter().cloned().collect();
+                    cancel.is_decided = true;
+                }
+                Event::Spared(()) => {
+                    cancel.spared.append(&mut cancel.calls);
+                    cancel.is_decided = false;
+                }
+                _ => {}
             }
         }
     }
@@ -39,18 +53,22 @@ impl Journal {
         !self.cancel.is_decided && self.get(CANCEL_SIGNAL).is_some()
     }
 
-    /// Whether a new step gets the cancel instead.
+    /// Whether this step runs in spite of the cancel.
     #[must_use]
-    pub fn cancel_ends_step(&self) -> bool {
-        self.is_cancel_pending() && !self.has_got_failure && !self.replay.has_failed_function()
+    pub fn is_spared(&self, name: &str) -> bool {
+        self.cancel.spared.iter().any(|spared| spared == name || *spared == start_name(name))
     }
 
-    /// Whether this wait gets it.
+    /// Whether this wait gets the cancel.
     #[must_use]
     pub fn cancel_ends_wait(&self, wait: &Wait) -> bool {
         let is_child = |name: &SmolStr| self.kind_of(name) == Some(CheckpointKind::Call);
-        let is_for_step = || wait.is_retry_pause || wait.names.iter().any(is_child);
-        self.is_cancel_pending() && (self.cancel_ends_step() || !is_for_step())
+        let may_await_compensation = || !self.failed_calls().is_empty() && wait.names.iter().any(is_child);
+        self.is_cancel_pending() && !wait.is_spared && !may_await_compensation()
+    }
+
+    fn failed_calls(&self) -> Vec<SmolStr> {
+        self.all_failures.iter().chain(self.replay.failed_functions()).cloned().collect()
     }
 
     /// This call will raise the cancel.
@@ -70,27 +88,68 @@ impl Journal {
         self.working.iter().any(|name| name != CANCEL_SIGNAL) || self.replay.has_ready()
     }
 
-    /// Decides which calls raise the cancel, unless that is done. Returns the children that have to be cancelled with the task.
+    /// Decides which calls raise the cancel, unless that is done. Returns the children that have to be cancelled now.
     pub fn decide_cancel(&mut self) -> Vec<SmolStr> {
         let pending = self.get(CANCEL_SIGNAL).filter(|_| !self.cancel.is_decided);
         let Some(began) = pending.map(|signal| signal.checkpoint.began) else { return Vec::new() };
-        let children =
-            if self.cancel_ends_step() { self.unfinished_children().cloned().collect() } else { Vec::new() };
         self.cancel.is_decided = true;
         self.replay.log(Event::Interrupted((began, self.cancel.calls.iter().cloned().collect())));
-        children
+        // Otherwise they may be compensations, and end with their parent.
+        if self.failed_calls().is_empty() {
+            self.unfinished_children().cloned().collect()
+        } else {
+            Vec::new()
+        }
     }
 
     /// The handler gets the cancel from this call.
     pub fn raise_cancel(&mut self, name: &str) {
+        if self.cancel.raised.is_empty() {
+            self.cancel.earlier_failures = self.failed_calls();
+        }
         self.cancel.calls.remove(name);
-        self.cancel.is_raised = true;
+        self.cancel.raised.push(name.into());
+    }
+
+    /// The handler begins a call, or adds a task.
+    pub const fn note_reaction(&mut self) {
+        self.cancel.has_reacted = !self.cancel.raised.is_empty();
     }
 
     /// Why the task ends, once a call of this run has told the handler.
     #[must_use]
     pub fn cancel_cause(&self) -> Option<&'static str> {
-        let signal = self.get(CANCEL_SIGNAL).filter(|_| self.cancel.is_raised)?;
+        let signal = self.get(CANCEL_SIGNAL).filter(|_| !self.cancel.raised.is_empty())?;
         Some(if signal.value == EXPIRED { EXPIRED } else { CANCELLED })
+    }
+
+    /// Whether several branches have got the cancel, or will.
+    #[must_use]
+    pub fn has_parallel_compensations(&self) -> bool {
+        !self.cancel.raised.is_empty() && self.cancel.raised.len() + self.cancel.calls.len() > 1
+    }
+
+    /// A compensation that the language has cancelled when another branch failed.
+    #[must_use]
+    pub fn cut_compensation(&self) -> Option<&SmolStr> {
+        let abandoned = self.replay.last_abandoned().filter(|_| self.has_parallel_compensations());
+        abandoned.filter(|name| self.cancel.has_reacted && !self.is_interrupted(name))
+    }
+
+    /// The handler has failed with this line. Spares the steps that the cancel has hit, if they may have been compensations: it has
+    /// made no call after them, or has gone on to fail with its earlier error. Returns whether it did.
+    pub fn spare_compensations(&mut self, error: &str) -> bool {
+        let Cancel { calls, raised, earlier_failures, has_reacted, .. } = &self.cancel;
+        let are_steps =
+            raised.iter().all(|name| self.kind_of(name).is_none_or(|kind| kind == CheckpointKind::Once));
+        let is_earlier_error = earlier_failures.iter().any(|name| self.replay.is_blamed(name, error));
+        if earlier_failures.is_empty() || !are_steps || (*has_reacted && !is_earlier_error) {
+            return false;
+        }
+        for name in raised.iter().chain(calls) {
+            self.replay.log(Event::Retried(name.clone()));
+        }
+        self.replay.log(Event::Spared(()));
+        true
     }
 }

@@ -35,6 +35,9 @@ impl Journal {
     pub fn begin_call(&mut self, name: &str) -> (CallId, Option<Delivery>) {
         self.moves += 1;
         self.unreached.remove(name);
+        if !self.is_interrupted(name) {
+            self.note_reaction();
+        }
         self.open_names.insert(name.into());
         self.replay.begin(name)
     }

@@ -94,9 +94,9 @@ impl Machine<'_> {
         let is_pending = new.checkpoint.is_pending();
         self.put_checkpoint(&mut parent, name, new);
         if is_pending {
-            self.add_news(&mut parent, name)
+            self.add_news(&mut parent, name);
         } else {
-            self.announce(parent, name)
+            self.announce(parent, name);
         }
         DONE
     }

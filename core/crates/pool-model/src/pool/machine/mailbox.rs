@@ -29,6 +29,10 @@ impl Machine<'_> {
         if task.head.state == State::Running && closed_by == Some(task.head.fence) {
             return CONFLICT;
         }
+        // Its sender wants a task that reads it, and replaces this one when it has ended.
+        if !start.is_empty() && (task.head.cancelled || self.cancel_signal(&task).is_some()) {
+            return CONFLICT;
+        }
         let counter = keys::parts(&task).then(part::MAILBOX).then(&*signal.name);
         let mut number: u64 = self.record(&counter).unwrap_or(0);
         loop {

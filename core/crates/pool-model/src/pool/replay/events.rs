@@ -103,7 +103,18 @@ tagged! {
         Interrupted((u64, Vec<SmolStr>)) = 10,
         /// What a language needs to make the stored error of this function again.
         ErrorDetail((SmolStr, Bytes)) = 11,
+        /// The calls of the last [`Event::Interrupted`] are made after all, and the cancel ends later ones.
+        Spared(()) = 12,
     }
+}
+
+/// The end of the name of a caught error's checkpoint.
+pub const CAUGHT_SUFFIX: &str = " (caught)";
+
+/// That checkpoint.
+#[must_use]
+pub fn caught_name(function: &str) -> SmolStr {
+    format_smolstr!("{function}{CAUGHT_SUFFIX}")
 }
 
 impl CallEnd {
@@ -121,7 +132,7 @@ impl Delivery {
         match self.end {
             CallEnd::Outcome => self.name.clone(),
             CallEnd::Interrupted => CANCEL_SIGNAL.into(),
-            _ => format_smolstr!("{} (caught)", self.name),
+            _ => caught_name(&self.name),
         }
     }
 }

@@ -66,11 +66,33 @@ impl Replay {
         self.failures.outcomes.contains(name) || recorded.any(|delivery| delivery.end == CallEnd::Outcome)
     }
 
-    /// Whether the handler has got the error of a function that has not succeeded since.
-    #[must_use]
-    pub fn has_failed_function(&self) -> bool {
+    /// The functions whose errors the handler has got, and that have not succeeded since.
+    pub fn failed_functions(&self) -> impl Iterator<Item = &SmolStr> {
         let Failures { errors, outcomes, .. } = &self.failures;
-        errors.iter().any(|error| error.end.is_failure() && !outcomes.contains(&error.name))
+        errors
+            .iter()
+            .filter(|error| error.end.is_failure() && !outcomes.contains(&error.name))
+            .map(|error| &error.name)
+    }
+
+    /// Whether a handler that fails with this text does so with the error of this call.
+    #[must_use]
+    pub fn is_blamed(&self, name: &str, text: &str) -> bool {
+        self.failures.blamed.contains(name) || text.contains(&subject(name))
+    }
+
+    /// A call that the handler has cancelled, and after which it has made no other.
+    #[must_use]
+    pub fn last_abandoned(&self) -> Option<&SmolStr> {
+        let mut last = self.failures.errors.iter().skip(self.failures.passed);
+        last.find(|error| error.end == CallEnd::Abandoned).map(|error| &error.name)
+    }
+
+    /// Lets later attempts get the errors of this function again, although the handler fails with them.
+    pub fn keep_errors(&mut self, name: &str) {
+        let Failures { errors, passed, .. } = &mut self.failures;
+        *passed -= errors.iter().take(*passed).filter(|error| error.name == name).count();
+        errors.retain(|error| error.name != name);
     }
 
     /// Whether the handler fails with the error of a function.
@@ -110,7 +132,7 @@ impl Replay {
         let mut retried = BTreeSet::new();
         for (position, CallError { name, number, end }) in errors.iter().enumerate() {
             let is_last = position >= self.failures.passed;
-            let is_blamed = self.failures.blamed.contains(name) || text.contains(&subject(name));
+            let is_blamed = self.is_blamed(name, text);
             // The failure of one branch cancels the others.
             let is_sibling = *end == CallEnd::Abandoned && !retried.is_empty();
             if (is_last || is_blamed || is_sibling) && Some(*number) > last_required {
