@@ -46,14 +46,20 @@ def measure(url: str, round_count: int) -> None:
     for name in ("growing", "full"):
         ratios = sorted(round(rates[name] / rates["none"], 2) for rates in rounds)
         params = {"engine": url.partition(":")[0], "records": name}
-        print(json.dumps({"params": params, "ratio": statistics.median(ratios), "rounds": ratios}), flush=True)
+        print(
+            json.dumps({"params": params, "ratio": statistics.median(ratios), "rounds": ratios}), flush=True
+        )
 
 
 def main() -> None:
     parser = argparse.ArgumentParser()
     parser.add_argument("--rounds", type=int, default=5)
     round_count = parser.parse_args().rounds
-    with tempfile.TemporaryDirectory() as folder, servers.redis(fsync=False) as redis, servers.postgres() as postgres:
+    with (
+        tempfile.TemporaryDirectory() as folder,
+        servers.redis(fsync=False) as redis,
+        servers.postgres() as postgres,
+    ):
         for url in ("memory://", f"sqlite://{folder}/ponos.db", redis, postgres):
             measure(url, round_count)
 

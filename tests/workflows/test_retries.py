@@ -146,6 +146,7 @@ async def test_a_child_that_was_replaced_by_another_step_is_not_retried(shop, ur
     task = await failed_saga(shop, passes_error_on=False)
     await shop.retry("--all", "--yes")
     await task.result()
+    assert "only by its id" in await shop.retry("--all", "--forget-errors", "--yes")
     (problem,) = await shop.problems()
     (child,) = (await shop.pool.find(state="dead")).tasks
     assert f'delete the task "{child.id}"' in problem["remedy"]

@@ -101,6 +101,7 @@ __all__ += ["Backlog", "Batch", "Reconciled", "ScheduleInfo", "SetResult", "Stor
 __all__ += ["Connection", "Enqueue", "Enqueued", "Middleware", "TaskFunction", "TypedTask", "Watch", "raw"]
 __all__ += ["Durability", "KindOptions", "ScheduleOptions", "TaskOptions", "WorkOptions", "connect_ring"]
 __all__ += ["Attempt", "BulkResult", "KindInfo", "LimitInfo", "Listing", "PoolInfo", "TaskCount", "TaskPage"]
+__all__ += ["ResumePlan"]
 __all__ += ["Finding", "GroupDetails", "Job", "MapEntry", "MapInfo", "MapPage", "ObjectInfo", "PendingEvent"]
 __all__ += ["Announcement", "Channel", "ChannelAnnounced", "ChannelDown", "ChannelEvent", "ChannelGap"]
 __all__ += ["ChannelLeft", "ChannelMessage", "ChannelPeer", "ChannelReset", "ChannelUp", "ChannelWithdrawn"]

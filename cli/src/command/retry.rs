@@ -125,7 +125,22 @@ impl Retry {
         let ids: BTreeSet<String> = tasks.iter().map(|(task, _)| task.id()).collect();
         tasks.retain(|(_, info)| info.parent.as_ref().is_none_or(|parent| !ids.contains(parent)));
         tasks.sort_by_key(|(_, info)| info.enqueued);
-        Ok(tasks.into_iter().map(|(task, _)| task).collect())
+        let mut wanted = Vec::new();
+        for (task, info) in tasks {
+            // As in a plain bulk retry, a child that its workflow has done without is left out.
+            let plan = if info.parent.is_some() {
+                task.plan_resume(ResumeOptions::default()).await.ok()
+            } else {
+                None
+            };
+            match plan.and_then(|plan| plan.risk) {
+                Some(risk) => {
+                    terminal::note(&format!("the task {:?} is retried only by its id: {risk}", task.id()))
+                }
+                None => wanted.push(task),
+            }
+        }
+        Ok(wanted)
     }
 
     /// Returns whether to make the change.

@@ -42,7 +42,7 @@ async fn a_waiting_task_shows_its_checkpoints_goes_back_to_one_and_gets_its_sign
     assert!(site.ok("tasks orders --state waiting").contains("t.a"));
     site.fails("retry orders a", 1, "is waiting");
     site.fails("retry orders a --from chrage", 2, "it has \"label\", \"charge\", \"approval\"");
-    site.fails("retry orders --all --forget-all", 2, "the id of one task");
+    site.fails("retry orders --all --state waiting --forget-all", 1, "may repeat effects");
     site.ok("retry orders a --from charge");
     until("it waits again", waits).await.unwrap();
 

@@ -210,6 +210,15 @@ impl<'a> Repair<'a> {
             Err(error) if !is_refusal(&error) => return Err(error),
             // It goes on waiting for that child.
             Err(_) if plan.task.head.state == State::Waiting && has_changed_child => None,
+            Err(_)
+                if plan.task.head.state == State::Waiting
+                    && plan.forget.is_empty()
+                    && plan.body.is_empty() =>
+            {
+                Some(Error::conflict(
+                    "the task is waiting, and has no failed step or child to retry: ask why it waits",
+                ))
+            }
             outcome => outcome.err(),
         };
         if refusal.is_none() {

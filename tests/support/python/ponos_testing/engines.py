@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
+
 from ponos_testing.postgres import Postgres
 from ponos_testing.programs import find_program
 from ponos_testing.redis import running_redis

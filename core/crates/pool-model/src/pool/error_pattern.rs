@@ -25,14 +25,13 @@ pub fn error_pattern(error: &str) -> String {
     pattern.chars().take(LONGEST).collect::<String>().trim_end().to_owned()
 }
 
-/// The first line; of a group of Python's exceptions, that of its last member.
+/// The first line; of a group of Python's exceptions, that of its first member.
 fn headline(error: &str) -> &str {
     let first = error.trim_start().lines().next().unwrap_or_default();
     if !first.contains("ExceptionGroup") {
         return first;
     }
-    let mut members = error.lines().filter_map(|line| line.trim_start().strip_prefix("| "));
-    members.rfind(|line| !line.is_empty() && !line.starts_with(' ')).unwrap_or(first)
+    error.lines().find_map(|line| line.strip_prefix("with ")).unwrap_or(first)
 }
 
 /// The error of a step or a child without what its parents have put around it, so that all of them are in one group.

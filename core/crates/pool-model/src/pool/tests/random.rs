@@ -150,7 +150,16 @@ impl Watched {
             let stuck = tasks
                 .iter()
                 .filter(|task| matches!(task.head.state, State::Parked | State::Open | State::Waiting));
-            self.apply(&stuck.map(|task| Command::Cancel(task.id.clone())).collect::<Vec<_>>());
+            // A second cancel leaves a task alone that compensates, so that one has to run.
+            let end = |task: &Task| {
+                let completion = End { claim: task.claim(), ending: Ending::Done, ..End::default() };
+                [
+                    Command::Cancel(task.id.clone()),
+                    Command::RunNow(task.id.clone()),
+                    Command::Complete(completion),
+                ]
+            };
+            self.apply(&stuck.flat_map(end).collect::<Vec<_>>());
             for worker in [10, 11] {
                 let own = tasks
                     .iter()
