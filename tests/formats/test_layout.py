@@ -142,9 +142,12 @@ def test_a_pool_has_the_keys_of_format_3(written):
     saved = pool_layout(without_history(fixture.load("0.2.0")))
     shared = pool_layout({key: value for key, value in written.items() if ":durable" not in key})
     assert shared >= saved
-    # Letters that 0.2.0 ignores: the copy of the history, retention, and own ids.
-    assert {letter for _, _, letter in shared - saved} == set("=gGN")
+    # Letters that 0.2.0 ignores: the copy of the history, retention, own ids, and the archive.
+    assert {letter for _, _, letter in shared - saved} == set("=gGNIJ")
 
 
 def test_a_pool_with_durable_functions_has_the_keys_of_format_4(written):
-    assert pool_layout(written) == pool_layout(without_history(fixture.load("0.3.0")))
+    saved = pool_layout(without_history(fixture.load("0.3.0")))
+    assert pool_layout(written) >= saved
+    # Letters that 0.3.0 ignores: the archive, and failing steps.
+    assert {letter for _, _, letter in pool_layout(written) - saved} == set("IJE")

@@ -122,6 +122,8 @@ class Generator:
             body = sequence(body, Block(self.render("again")))
         may_compensate = rounds == 1 and "compensated_cancel" not in self.without
         compensates = may_compensate and self.random.random() < COMPENSATING_SHARE
+        # Such a kind is given up if it fails with an error after another step. `tests/workflows` has that case.
+        compensates = compensates and "finally" not in body.source
         if compensates:
             body = sequence(body, self.compensated_cancel())
         source = self.render("program", number=self.number, body=body.source)

@@ -109,15 +109,23 @@ impl Runner {
     pub(super) async fn until_branches_end(self: &Arc<Self>, run: &Arc<Run>) {
         let job = Job::new(self.clone(), run.clone()).uncounted();
         let mut last_ends = None;
+        let mut quiet_since = job.now();
         loop {
             tick().await;
             job.let_language_run().await;
-            let journal = run.journal.lock();
-            let is_quiet = last_ends.replace(journal.replay.ends()) == Some(journal.replay.ends());
-            if (is_quiet && journal.replay.open_calls() == 0 && !journal.is_working())
-                || journal.suspension().is_some()
-            {
+            let mut journal = run.journal.lock();
+            let has_moved = last_ends.replace(journal.replay.ends()) != Some(journal.replay.ends());
+            if journal.suspension().is_some() {
                 return;
+            }
+            if has_moved || journal.is_working() || journal.replay.has_ready() {
+                quiet_since = job.now();
+                continue;
+            }
+            let horizon = quiet_since + RUNNING_BRANCH_MS;
+            let open = journal.open_compensation(horizon).cloned();
+            if open.is_none() || job.now() > horizon {
+                return journal.cut_off(open);
             }
         }
     }

@@ -359,12 +359,14 @@ impl Journal {
         !self.failures.is_empty()
     }
 
-    /// Whether a run has begun a step after an error of this function.
+    /// Whether the handler has run a step after an error of this function. One that it has not waited for is of a parallel branch.
     #[must_use]
     pub fn has_gone_past(&self, function: &str) -> bool {
         let name = caught_name(function);
-        self.get(&name)
-            .is_some_and(|stored| step_after(&name, &stored.checkpoint, self.replay.events()).is_some())
+        let step =
+            self.get(&name).and_then(|stored| step_after(&name, &stored.checkpoint, self.replay.events()));
+        // A task that it has added has no checkpoint, and no call of that name.
+        step.is_some_and(|step| self.replay.has_delivered(step) || !self.replay.has_begun(step))
     }
 
     /// The handler goes on after the failures that it has got.

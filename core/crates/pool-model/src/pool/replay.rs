@@ -408,6 +408,11 @@ impl Replay {
         self.open.get(&call).map(|open| &open.delivery.name)
     }
 
+    /// The names of the open calls that have begun after this one.
+    pub fn open_after(&self, call: CallId) -> impl Iterator<Item = &SmolStr> {
+        self.open.range(call + 1..).map(|(_, open)| &open.delivery.name)
+    }
+
     /// The call that has begun last.
     #[must_use]
     pub const fn last_call(&self) -> CallId {

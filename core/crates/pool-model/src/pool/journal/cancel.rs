@@ -10,7 +10,8 @@ use std::collections::BTreeSet;
 use smol_str::SmolStr;
 
 use super::{Journal, Wait};
-use crate::pool::checkpoint::{CANCEL_SIGNAL, CANCELLED, CheckpointKind, EXPIRED, start_name};
+use crate::pool::checkpoint::{CANCEL_SIGNAL, CANCELLED, Checkpoint, CheckpointKind, EXPIRED, start_name};
+use crate::pool::replay::CallId;
 use crate::pool::replay::events::Event;
 
 #[derive(Debug, Default)]
@@ -23,9 +24,12 @@ pub(super) struct Cancel {
     raised: Vec<SmolStr>,
     /// The calls whose errors the handler had got by then.
     earlier_failures: Vec<SmolStr>,
+    /// The last call that it had begun by then.
+    last_call: CallId,
     /// Whether it has made a call since.
     has_reacted: bool,
     spared: BTreeSet<SmolStr>,
+    cut_off: Option<SmolStr>,
 }
 
 impl Journal {
@@ -106,6 +110,7 @@ impl Journal {
     pub fn raise_cancel(&mut self, name: &str) {
         if self.cancel.raised.is_empty() {
             self.cancel.earlier_failures = self.failed_calls();
+            self.cancel.last_call = self.replay.last_call();
         }
         self.cancel.calls.remove(name);
         self.cancel.raised.push(name.into());
@@ -129,11 +134,34 @@ impl Journal {
         !self.cancel.raised.is_empty() && self.cancel.raised.len() + self.cancel.calls.len() > 1
     }
 
-    /// A compensation that the language has cancelled when another branch failed.
+    /// A call of a compensation that has not ended. A wait for a signal, or a sleep beyond `horizon`, has more likely lost a race.
+    #[must_use]
+    pub fn open_compensation(&self, horizon: u64) -> Option<&SmolStr> {
+        let is_work = |checkpoint: &Checkpoint| match checkpoint.kind {
+            CheckpointKind::Once | CheckpointKind::Call => true,
+            CheckpointKind::Sleep => checkpoint.due <= horizon,
+            CheckpointKind::First => {
+                checkpoint.candidates().iter().any(|name| self.kind_of(name) == Some(CheckpointKind::Call))
+            }
+            CheckpointKind::Signal => false,
+        };
+        self.replay
+            .open_after(self.cancel.last_call)
+            .find(|name| self.get(name).is_none_or(|stored| is_work(&stored.checkpoint)))
+    }
+
+    /// Notes that the run ends without this compensation.
+    pub fn cut_off(&mut self, compensation: Option<SmolStr>) {
+        self.cancel.cut_off = compensation;
+    }
+
+    /// A compensation that has not ended, because another branch has ended the handler.
     #[must_use]
     pub fn cut_compensation(&self) -> Option<&SmolStr> {
         let abandoned = self.replay.last_abandoned().filter(|_| self.has_parallel_compensations());
-        abandoned.filter(|name| self.cancel.has_reacted && !self.is_interrupted(name))
+        abandoned
+            .filter(|name| self.cancel.has_reacted && !self.is_interrupted(name))
+            .or(self.cancel.cut_off.as_ref())
     }
 
     /// The handler has failed with this line. Spares the steps that the cancel has hit, if they may have been compensations: it has
