@@ -135,7 +135,7 @@ impl Retry {
             };
             match plan.and_then(|plan| plan.risk) {
                 Some(risk) => {
-                    terminal::note(&format!("the task {:?} is retried only by its id: {risk}", task.id()))
+                    terminal::note(&format!("the task {:?} is retried only by its id: {risk}", task.id()));
                 }
                 None => wanted.push(task),
             }
