@@ -21,6 +21,9 @@ use crate::plain::{Object, Plain};
 use crate::queue::Queue;
 use crate::submit::{Cancel, Submitted, attempt};
 
+/// Its answer has to come behind all earlier ones. Otherwise a handler could see another winner of a race than its replay.
+const NEXT_ROUND: &str = "worker.next_round";
+
 /// The calls of one event loop; `W` is who waits for one of them.
 #[derive(Debug)]
 pub struct Calls<W> {
@@ -46,11 +49,15 @@ impl<W> Calls<W> {
         let queue = self.queue.clone();
         loop_thread::mark();
         match locked(|| attempt(on, op, args, move |result| queue.done(call, result))) {
-            (Submitted::Ready(result), true) if pause::begins() => {
+            (Submitted::Ready(result), true) if op == NEXT_ROUND || pause::begins() => {
                 if self.late.lock().add((call, result)) {
                     self.queue.ring();
                 }
                 (call, Submitted::Pending(Cancel::default()))
+            }
+            (pending @ Submitted::Pending(_), _) if op == NEXT_ROUND => {
+                self.late.lock().keep_behind(call);
+                (call, pending)
             }
             (submitted, _) => (call, submitted),
         }
@@ -93,6 +100,7 @@ impl<W> Calls<W> {
     /// under 0.
     pub fn drain(&self) -> impl Iterator<Item = (u64, Option<W>, Result<Plain>)> {
         let (mut answers, mut late) = (self.queue.drain(), self.late.lock());
+        late.hold_back(&mut answers);
         answers.extend(late.turn());
         if !late.is_empty() {
             self.queue.ring();

@@ -5,7 +5,7 @@
 //! once, who share that time, or the first of them would have all of it.
 
 use std::cell::Cell;
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 use crate::queue::Item;
@@ -82,6 +82,8 @@ pub(crate) struct Late {
     answers: VecDeque<Item>,
     /// How many have come with the last turn.
     last: usize,
+    /// The pending calls whose answers must not overtake these.
+    kept_behind: BTreeSet<u64>,
 }
 
 impl Late {
@@ -89,6 +91,18 @@ impl Late {
     pub(crate) fn add(&mut self, answer: Item) -> bool {
         self.answers.push_back(answer);
         self.answers.len() == 1
+    }
+
+    /// Makes the answer of a pending call wait behind those that are late when it arrives.
+    pub(crate) fn keep_behind(&mut self, call: u64) {
+        self.kept_behind.insert(call);
+    }
+
+    /// Takes the answers that are [kept behind](Self::keep_behind) out of those that have arrived.
+    pub(crate) fn hold_back(&mut self, arrived: &mut VecDeque<Item>) {
+        while let Some(place) = arrived.iter().position(|(call, _)| self.kept_behind.remove(call)) {
+            self.answers.extend(arrived.remove(place));
+        }
     }
 
     /// The loop of this thread has its turn: who goes on with it. They are twice as many each time, unless those before

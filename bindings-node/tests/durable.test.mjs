@@ -238,3 +238,24 @@ test("wrong arguments are refused before anything is stored", LIMIT, async (cont
   });
   assert.deepEqual(await (await pool.enqueue("order", 0, { retries: 0 })).result(), []);
 });
+
+test("the earlier outcome wins a race on a busy event loop", LIMIT, async (context) => {
+  const client = await open(`memory://${crypto.randomUUID()}`);
+  context.after(() => client.close());
+  const pool = await client.pool("p", { codec: text });
+  const map = await client.map("m", { codec: text });
+  const blockLoop = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 6);
+  const task = await pool.enqueue("race", "");
+  await task.signal("approval", "approved");
+  await pool.work({
+    async race(job) {
+      // After this, answers that are ready wait for turns of the loop. The signal is the last of them.
+      blockLoop();
+      const writes = Array.from({ length: 80 }, () => map.set("k", "v").then(blockLoop));
+      const winner = await Promise.race([job.wait("approval"), job.sleep("limit", 1).then(() => "expired")]);
+      await Promise.all(writes);
+      return winner;
+    },
+  });
+  assert.equal(await task.result(), "approved");
+});
