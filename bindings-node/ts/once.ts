@@ -24,7 +24,7 @@ type Start = ["run"] | ["return"] | ["raise", json: string, conflict: string];
 /** Options of {@link Job.once}. */
 export interface OnceOptions<R> extends CheckpointOptions<R> {
   /**
-   * After an error only this function is retried, up to so many times. Then the last error is stored: each run gets a `conflict`
+   * After an error only this function is retried, at most this often. Then the last error is stored: each run gets a `conflict`
    * with a copy of it as its `cause`, so the handler can undo earlier steps. Default: an error fails the attempt.
    */
   retries?: number | undefined;

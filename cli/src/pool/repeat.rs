@@ -1,4 +1,4 @@
-//! What a retry would do a second time. The command and the dashboard say that, and ask first.
+//! The effects that a retry would repeat. The command and the dashboard name them, and ask first.
 
 use ponos::Result;
 use ponos::pool::{CheckpointKind, CheckpointState, ResumeOptions, ResumePlan, Task};

@@ -1,4 +1,4 @@
-//! What the resume of one task forgets and retries.
+//! The resume plan of one task: the checkpoints to forget, and the steps and children to retry.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -58,7 +58,8 @@ impl ResumeOptions {
     fn choose(&self, stored: &[SmolStr]) -> Result<Vec<SmolStr>> {
         let mut named = self.forget.iter().chain(&self.forget_from).chain(self.keep.iter().flatten());
         if let Some(unknown) = named.find(|name| !stored.contains(&SmolStr::new(name))) {
-            let (unknown, known) = (quoted(unknown), listed(stored));
+            let unknown = quoted(unknown);
+            let known = listed(stored);
             return Err(Error::invalid(format!("the task has no checkpoint {unknown}; it has {known}")));
         }
         let from = stored.iter().position(|name| Some(name.as_str()) == self.forget_from.as_deref());

@@ -73,11 +73,11 @@ async fn add_each_death(pool: &Pool, round: u64) -> Result<()> {
 
 #[test]
 fn seven_ways_to_die_give_one_task_each_while_workers_are_killed() {
-    const ROUNDS: u64 = 8;
+    const KILL_ROUNDS: u64 = 8;
     on_each_engine(0, async |[client, other], _| {
         let pool = client.pool("p").await?;
         let followers = Followers::default();
-        for round in 0..ROUNDS {
+        for round in 0..KILL_ROUNDS {
             let worker = other.pool("p").await?.work(handlers(followers.clone())).await?;
             // It takes over from the last one, and is killed at another moment in each round.
             sleep(seconds(20)).await;
@@ -87,7 +87,7 @@ fn seven_ways_to_die_give_one_task_each_while_workers_are_killed() {
         }
         let _worker = pool.work(handlers(followers.clone())).await?;
         sleep(seconds(60)).await;
-        let deaths = DEATHS.len() * ROUNDS as usize;
+        let deaths = DEATHS.len() * KILL_ROUNDS as usize;
         let counts: Vec<_> = followers.lock().values().map(BTreeSet::len).collect();
         assert_eq!(counts, vec![1; deaths]);
         assert_eq!(pool.tasks(TaskState::Dead, 1_000).await?.len(), 2 * deaths);

@@ -89,7 +89,7 @@ impl Job {
         self.crash("before", Point::End("done_with"))
     }
 
-    /// May crash before a turn with so many messages is stored.
+    /// May crash before a turn with this number of messages is stored.
     pub(super) fn crash_before_turn(&self, messages: usize) -> Result<()> {
         if messages == 0 {
             return Ok(());

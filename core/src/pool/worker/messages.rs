@@ -1,4 +1,4 @@
-//! How the handler of a task reads its mailboxes, and answers requests.
+//! Mailbox reads and replies to requests, for the handler of a task.
 
 use std::time::Duration;
 
