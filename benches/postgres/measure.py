@@ -1,4 +1,4 @@
-"""Measures one system on a Postgres of its own, at a round trip of a millisecond. It prints samples as JSON lines."""
+"""Measures one system on a Postgres of its own. It prints samples as JSON lines."""
 
 import argparse
 import json
@@ -11,7 +11,7 @@ import sys
 import threading
 import time
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 from pathlib import Path
 
 sys.path += [str(Path(__file__).parents[2] / folder) for folder in ("benches", "tests/support/python")]
@@ -24,18 +24,27 @@ from systems import SYSTEMS, proxy
 WORKERS = 4
 CONCURRENCY = 64
 PATIENCE = 120
+MANY_CLIENTS = 50
+STEADY_TASKS_PER_SECOND = 200
+LIGHT_TASKS_PER_SECOND = 4
+ENQUEUE_SECONDS = 3
+OVERLOAD_SECONDS = 60
 PAYLOAD = json.dumps({"sent": 0, "data": "x" * 100})
 PLAIN_INSERT = f"INSERT INTO plain (payload) VALUES ('{PAYLOAD}')"
 ENQUEUE = f"SELECT ponos.enqueue('bench', 'work', '{PAYLOAD}')"
+
+PARTS = ["backlog", "wait", "steady", "enqueue", "few_workers", "many_workers", "overload", "sql", "snapshot"]
 
 Sample = dict[str, object]
 Reports = queue.Queue[tuple[float, str, int]]
 
 
 def collect(worker: subprocess.Popen[str], reports: Reports) -> None:
-    for line in worker.stdout or []:
-        word, number = line.split()
-        reports.put((time.monotonic(), word, int(number)))
+    # The process is killed at the end, maybe in the middle of a line.
+    with suppress(ValueError):
+        for line in worker.stdout or []:
+            word, number = line.split()
+            reports.put((time.monotonic(), word, int(number)))
 
 
 class Bench:
@@ -51,19 +60,21 @@ class Bench:
         subprocess.run([*self.program, "fill", str(tasks)], check=True)
 
     @contextmanager
-    def workers(self) -> Iterator[Reports]:
-        """Starts all workers at one moment. Their reports have a time, a word and a number."""
+    def started(self, count: int, role: str, number: int) -> Iterator[Reports]:
+        """Starts some processes at one moment. Their reports have a time, a word and a number."""
         reports: Reports = queue.Queue()
         with ExitStack() as endings:
-            workers = [
-                endings.enter_context(running(*self.program, "work", str(CONCURRENCY)))
-                for _ in range(WORKERS)
-            ]
-            assert all(first_line(worker) == "ready" for worker in workers)
-            for worker in workers:
-                tell(worker, "")
-                threading.Thread(target=collect, args=(worker, reports), daemon=True).start()
+            processes = []
+            for _ in range(count):
+                processes.append(endings.enter_context(running(*self.program, role, str(number))))
+                assert first_line(processes[-1]) == "ready"
+            for process in processes:
+                tell(process, "")
+                threading.Thread(target=collect, args=(process, reports), daemon=True).start()
             yield reports
+
+    def workers(self, count: int = WORKERS) -> AbstractContextManager[Reports]:
+        return self.started(count, "work", CONCURRENCY)
 
     def spent(self) -> tuple[float, int]:
         """The processor seconds of the server's processes, and the bytes of its WAL."""
@@ -104,19 +115,73 @@ class Bench:
         yield {"bench": "server_time", "mean_us": microseconds}
         yield {"bench": "wal_bytes", "count": wal}
 
-    def waits(self, per_second: int, seconds: float) -> list[int]:
-        """Another process adds tasks at a rate. Returns their waits in microseconds, without the first fifth."""
-        with self.workers() as reports:
-            time.sleep(2)
+    def send(self, per_second: int, seconds: float, workers: int = WORKERS) -> tuple[float, float]:
+        """Another process adds tasks at a rate. Returns their median wait and the server's time for one, in microseconds."""
+        with self.workers(workers) as reports:
+            time.sleep(1 + workers / 10)
             with running(*self.program, "send", str(per_second)) as caller:
-                time.sleep(seconds)
+                # The first fifth warms up.
+                time.sleep(seconds * 0.2)
+                skipped = reports.qsize()
+                before, _ = self.spent()
+                time.sleep(seconds * 0.8)
+                measured = list(reports.queue)[skipped:]
+                after, _ = self.spent()
                 caller.communicate()
             time.sleep(0.5)
-        waits = [number for _, word, number in reports.queue if word == "waited"]
-        return waits[len(waits) // 5 :]
+        waits = [number for _, word, number in measured if word == "waited"]
+        return statistics.median(waits), (after - before) * 1e6 / len(waits)
 
     def wait(self) -> Iterator[Sample]:
-        yield {"bench": "idle_wait", "p50_us": statistics.median(self.waits(20, 8))}
+        yield {"bench": "idle_wait", "p50_us": self.send(20, 5)[0]}
+
+    def steady(self) -> Iterator[Sample]:
+        wait, server_time = self.send(STEADY_TASKS_PER_SECOND, 5)
+        yield {"bench": "steady_wait", "p50_us": wait}
+        yield {"bench": "steady_server_time", "mean_us": server_time}
+
+    def enqueue(self) -> Iterator[Sample]:
+        with self.workers():
+            time.sleep(1)
+            count = int(subprocess.check_output([*self.program, "loop", str(ENQUEUE_SECONDS)]))
+        yield {"bench": "lone_enqueue", "ops_per_s": count / ENQUEUE_SECONDS}
+
+    def few_workers(self) -> Iterator[Sample]:
+        yield {"bench": "few_workers", "mean_us": self.send(LIGHT_TASKS_PER_SECOND, 10)[1]}
+
+    def many_workers(self) -> Iterator[Sample]:
+        yield {"bench": "many_workers", "mean_us": self.send(LIGHT_TASKS_PER_SECOND, 10, MANY_CLIENTS)[1]}
+
+    def flood(self, runs: Reports, per_second: float, seconds: float) -> tuple[float, int]:
+        """Many clients offer a load. Returns the rate of the tasks that run meanwhile, and the number of failed calls."""
+        with self.started(MANY_CLIENTS, "flood", round(per_second / MANY_CLIENTS)) as failures:
+            time.sleep(1)
+            skipped = runs.qsize()
+            time.sleep(seconds)
+            measured = list(runs.queue)[skipped:]
+        # The next measurement begins without a backlog.
+        reported = 0
+        while reported < runs.qsize():
+            reported = runs.qsize()
+            time.sleep(0.5)
+        return sum(count for _, word, count in measured if word == "done") / seconds, failures.qsize()
+
+    def overload(self) -> Iterator[Sample]:
+        offered = 1_000.0
+        best = 0.0
+        with self.workers() as runs:
+            while True:
+                rate, _ = self.flood(runs, offered, 4)
+                best = max(best, rate)
+                if rate < 0.9 * offered:
+                    break
+                offered *= 1.5
+            rate, failures = self.flood(runs, 2 * best, OVERLOAD_SECONDS)
+        serials = [number for _, word, number in runs.queue if word == "ran"]
+        yield {"bench": "best_load", "ops_per_s": best}
+        yield {"bench": "overload", "ops_per_s": rate}
+        yield {"bench": "overload_failed_calls", "count": failures}
+        yield {"bench": "overload_repeated_runs", "count": len(serials) - len(set(serials))}
 
     def statements_per_second(self, statement: str) -> float:
         options = ["--no-vacuum", "--protocol=extended", "--client=8", "--time=5", "--file=-", self.url]
@@ -137,7 +202,7 @@ class Bench:
             first_line(holder)
             yield {
                 "bench": "wait_beside_snapshot",
-                "p50_us": statistics.median(self.waits(300, minutes * 60)),
+                "p50_us": self.send(300, minutes * 60)[0],
             }
             yield {"bench": "beside_snapshot", "ops_per_s": self.drain()[0]}
 
@@ -145,17 +210,19 @@ class Bench:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("system", choices=SYSTEMS)
-    parser.add_argument("parts", nargs="+", choices=["backlog", "wait", "sql", "snapshot"])
+    parser.add_argument("parts", nargs="+", choices=PARTS)
+    parser.add_argument("--loopback", action="store_true", help="without the delay of a millisecond")
     parser.add_argument("--tasks", type=int, default=40_000, help="the size of a backlog")
     parser.add_argument("--minutes", type=float, default=10, help="how long the snapshot is held")
     arguments = parser.parse_args()
     program = SYSTEMS[arguments.system]()
     for part in arguments.parts:
         with (
-            Postgres("shared_buffers=512MB", "max_wal_size=4GB") as server,
+            Postgres("shared_buffers=512MB", "max_wal_size=4GB", "max_connections=200") as server,
             running(*proxy(), str(server.port)) as slow,
         ):
-            url = f"postgres://ponos@127.0.0.1:{first_line(slow)}/postgres?sslmode=disable"
+            port = server.port if arguments.loopback else int(first_line(slow))
+            url = f"postgres://ponos@127.0.0.1:{port}/postgres?sslmode=disable"
             bench = Bench(program, server, url, arguments.tasks)
             bench.fill(0)
             for sample in bench.snapshot(arguments.minutes) if part == "snapshot" else getattr(bench, part)():

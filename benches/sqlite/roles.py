@@ -84,6 +84,20 @@ async def backlog_worker(client: ponos.Client, tasks: int) -> tuple[float, float
         return tasks / (time.perf_counter() - start), _peak_megabytes()
 
 
+async def empty_worker(client: ponos.Client, seconds: float) -> int:
+    """Runs empty tasks for this long, and returns their number."""
+    pool = await client.pool(POOL, codec=ponos.json)
+    runs = itertools.count()
+
+    async def send(job: ponos.Job[Any]) -> None:
+        if job.payload["to"]:
+            next(runs)
+
+    async with pool.work({"send": send}, concurrency=CONCURRENCY):
+        await asyncio.sleep(seconds)
+    return next(runs)
+
+
 async def _delay(job: ponos.Job[Any]) -> float:
     # All processes of a machine have the same monotonic clock.
     return time.monotonic() - float(job.payload["sent"])

@@ -2,6 +2,7 @@
 
 import argparse
 import itertools
+import multiprocessing
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -54,6 +55,27 @@ def enqueue(options: argparse.Namespace) -> None:
         measure.say("enqueue", {"callers": callers}, ops_per_s=rate)
 
 
+def consume(path: Path, seconds: float) -> None:
+    consumer = Mails(path, flushes=True).huey.create_consumer(workers=WORKERS, periodic=False)
+    consumer.start()
+    time.sleep(seconds)
+    consumer.stop(graceful=True)
+
+
+def lone(options: argparse.Namespace) -> None:
+    with measure.new_file(options.folder) as path:
+        rate = enqueue_rate(path, 1, options.seconds)
+    measure.say("lone_enqueue", {"workers": 0}, ops_per_s=rate)
+    with measure.new_file(options.folder) as path:
+        # A task has the name of its module, which only a forked child keeps.
+        worker = multiprocessing.get_context("fork").Process(target=consume, args=(path, options.seconds + 2))
+        worker.start()
+        time.sleep(1)
+        rate = enqueue_rate(path, 1, options.seconds)
+        worker.join()
+    measure.say("lone_enqueue", {"workers": 1}, ops_per_s=rate)
+
+
 def fill(path: Path, tasks: int) -> None:
     mails = Mails(path, flushes=False)
     for number in range(tasks):
@@ -74,7 +96,7 @@ def process(options: argparse.Namespace) -> None:
     measure.say("process", {}, ops_per_s=rate)
 
 
-PARTS = {part.__name__: part for part in (enqueue, process)}
+PARTS = {part.__name__: part for part in (enqueue, lone, process)}
 
 
 def main() -> None:

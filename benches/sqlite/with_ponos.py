@@ -11,6 +11,7 @@ from urllib.parse import quote
 
 import measure
 import ponos
+import ponos.sync
 import roles
 
 #: The most tasks that one call may add.
@@ -58,6 +59,29 @@ async def enqueue(options: argparse.Namespace) -> None:
         with new_url(options) as url:
             rate = await enqueue_rate(url, callers, options.seconds)
         measure.say("enqueue", {"callers": callers}, ops_per_s=rate)
+
+
+def blocking_rate(url: str, seconds: float) -> float:
+    with ponos.sync.open(url) as client:
+        pool = client.pool(roles.POOL, codec=ponos.json)
+        count = 0
+        for number in until(seconds):
+            pool.enqueue("send", measure.mail(number))
+            count += 1
+        return count / seconds
+
+
+async def lone(options: argparse.Namespace) -> None:
+    with new_url(options) as url:
+        rate = await asyncio.to_thread(blocking_rate, url, options.seconds)
+    measure.say("lone_enqueue", {"workers": 0}, ops_per_s=rate)
+    with new_url(options) as url:
+        worker = asyncio.create_task(roles.in_process(roles.empty_worker, url, options.seconds + 2))
+        await asyncio.sleep(1)
+        rate = await asyncio.to_thread(blocking_rate, url, options.seconds)
+        runs = await worker
+    assert runs == round(rate * options.seconds), "the worker has not kept up"
+    measure.say("lone_enqueue", {"workers": 1}, ops_per_s=rate)
 
 
 async def fill(url: str, tasks: int) -> None:
@@ -128,7 +152,7 @@ async def idle(options: argparse.Namespace) -> None:
     measure.say("idle_percent", {}, count=share * 100)
 
 
-PARTS = {part.__name__: part for part in (enqueue, process, backlog, watcher, handler, light, idle)}
+PARTS = {part.__name__: part for part in (enqueue, lone, process, backlog, watcher, handler, light, idle)}
 
 
 def main() -> None:

@@ -190,9 +190,19 @@ fn postgres(root: &Path) -> Vec<Peer> {
     let system = |name: &'static str, more: &[&str]| {
         our_python(root, "postgres", name, &[&["measure.py", name, "backlog", "wait"], more].concat())
     };
+    let on_loopback = |label: &'static str, name: &str, more: &[&str]| {
+        our_python(
+            root,
+            "postgres",
+            label,
+            &[&["measure.py", "--loopback", name, "backlog", "steady", "enqueue"], more].concat(),
+        )
+    };
     vec![
-        system("river", &[]),
-        system("ponos go", &["sql", "snapshot"]),
+        on_loopback("river, loopback", "river", &[]),
+        on_loopback("ponos go, loopback", "ponos go", &["few_workers", "many_workers", "overload"]),
+        system("river", &["steady", "enqueue"]),
+        system("ponos go", &["steady", "enqueue", "sql", "snapshot"]),
         system("graphile-worker", &[]),
         system("bullmq", &["--tasks", "8000"]),
         system("ponos node", &[]),

@@ -15,7 +15,7 @@ pub enum Work {
     Durable,
     /// Tasks on a SQLite file, through Python.
     Sqlite,
-    /// Tasks on Postgres at a round trip of a millisecond, through Go and Node.
+    /// Tasks on Postgres, on loopback and at a round trip of a millisecond, through Go and Node.
     Postgres,
     /// Rings of peers.
     Rings,

@@ -13,10 +13,11 @@ import (
 	"time"
 )
 
-// task has 100 bytes of data, and the time of its enqueue if its wait is measured.
+// task has 100 bytes of data, the time of its enqueue if its wait is measured, and a serial number if its runs are counted.
 type task struct {
-	Sent int64  `json:"sent"`
-	Data string `json:"data"`
+	Sent   int64  `json:"sent"`
+	Serial int64  `json:"serial,omitempty"`
+	Data   string `json:"data"`
 }
 
 // queue is what each system offers.
@@ -39,6 +40,10 @@ func main() {
 		fill(q, number)
 	case "send":
 		send(q, number)
+	case "loop":
+		loop(q, time.Duration(number)*time.Second)
+	case "flood":
+		flood(q, number)
 	default:
 		work(q, number)
 	}
@@ -72,7 +77,7 @@ func send(q queue, perSecond int) {
 	for ticks := time.Tick(time.Second / time.Duration(perSecond)); ; {
 		select {
 		case <-ticks:
-			calls.Go(func() { check(q.enqueue(task{time.Now().UnixMicro(), data})) })
+			calls.Go(func() { check(q.enqueue(task{Sent: time.Now().UnixMicro(), Data: data})) })
 		case <-ended:
 			calls.Wait()
 			return
@@ -80,21 +85,66 @@ func send(q queue, perSecond int) {
 	}
 }
 
-func work(q queue, concurrency int) {
-	var done atomic.Int64
+// loop adds one task after the other, and prints their number.
+func loop(q queue, duration time.Duration) {
+	count := 0
+	for end := time.Now().Add(duration); time.Now().Before(end); count++ {
+		check(q.enqueue(task{Data: data}))
+	}
+	fmt.Println(count)
+}
+
+// flood offers numbered tasks at a rate until it is killed. Like a web server, it sheds load when all its callers wait.
+func flood(q queue, perSecond int) {
+	const maxCallers = 128
+	callers := make(chan struct{}, maxCallers)
+	waitForStart()
+	began := time.Now()
+	offered := 0
+	for range time.Tick(20 * time.Millisecond) {
+		for ; offered < int(time.Since(began).Seconds()*float64(perSecond)); offered++ {
+			if len(callers) == maxCallers {
+				continue
+			}
+			callers <- struct{}{}
+			one := task{Serial: int64(os.Getpid())<<32 + int64(offered), Data: data}
+			go func() {
+				if q.enqueue(one) != nil {
+					fmt.Println("failed 1")
+				}
+				<-callers
+			}()
+		}
+	}
+}
+
+func waitForStart() {
 	fmt.Println("ready")
 	_, err := bufio.NewReader(os.Stdin).ReadByte()
 	check(err)
+}
+
+func work(q queue, concurrency int) {
+	var done atomic.Int64
+	serials := make(chan int64, 1<<16)
+	waitForStart()
 	check(q.work(concurrency, func(one task) {
 		if one.Sent > 0 {
 			fmt.Println("waited", time.Now().UnixMicro()-one.Sent)
 		} else {
 			done.Add(1)
 		}
+		if one.Serial > 0 {
+			serials <- one.Serial
+		}
 	}))
 	for range time.Tick(20 * time.Millisecond) {
 		if count := done.Swap(0); count > 0 {
-			fmt.Println("done", count)
+			report := fmt.Appendln(nil, "done", count)
+			for range len(serials) {
+				report = fmt.Appendln(report, "ran", <-serials)
+			}
+			fmt.Printf("%s", report)
 		}
 	}
 }
