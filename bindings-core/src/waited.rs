@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use ponos::Result;
+use ponos::border::as_blocking_caller;
 
 use crate::plain::{Object, Plain};
 use crate::submit::{Cancel, Submitted, submit};
@@ -23,7 +24,7 @@ impl Waited {
     /// None: a call that has to wait is on that side.
     pub fn begin(on: &Object, op: &str, args: Vec<Plain>) -> Result<Result<Plain>, Self> {
         let (tell, answer) = sync_channel(1);
-        match submit(on, op, args, move |result| drop(tell.send(result))) {
+        match as_blocking_caller(|| submit(on, op, args, move |result| drop(tell.send(result)))) {
             Submitted::Ready(result) => Ok(result),
             Submitted::Pending(cancel) => Err(Self { answer: Mutex::new(answer), cancel }),
         }

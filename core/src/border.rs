@@ -2,6 +2,7 @@
 
 pub use ponos_base::handler::{Condition, Fetched};
 pub use ponos_base::metrics::set_metering;
+pub use ponos_base::rt::as_blocking_caller;
 pub use ponos_model::call::StopReason;
 pub use ponos_model::error::{excerpt, quoted};
 pub use ponos_pool_model::pool::idleness::Branches;

@@ -7,15 +7,17 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use parking_lot::Mutex;
 use ponos::engine::stored::{Hub, StoredEngine};
 use ponos::{Error, Ponos, Result, Settings};
 use ponos_applier::model::Model;
-use ponos_applier::server::{Commit, Fetched, NOBODY, Need, Poll, Polled, Purpose, Server};
+use ponos_applier::server::{
+    Commit, Fetched, Interest, LONG_POLL_TIME, Need, Poll, PollMode, Polled, Purpose, Server, Submitted,
+};
 use ponos_applier::{Bell, Remote};
 use ponos_store::backend::{Reply, Subscriber};
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::sync::Notify;
+use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
 use crate::deployment::BEGINNING;
 use crate::fault::Fault;
@@ -25,14 +27,22 @@ const ROUND_TRIP: Duration = Duration::from_millis(1);
 /// Counts of the server's work.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Costs {
-    /// Round trips.
+    /// Statements. A commit and its poll count as one.
     pub calls: usize,
+    /// Those of them that fetched rows.
+    pub fetches: usize,
     /// Those of them that fetched rows for the applier.
     pub misses: usize,
     /// Commits that were stored.
     pub commits: usize,
     /// The rows that these inserted and deleted.
     pub rows: usize,
+    /// Commits that were refused.
+    pub refused: usize,
+    /// Those of them during which their client has read for the next one.
+    pub refused_in_overlap: usize,
+    /// Notifications, of which each wakes all sessions that listen.
+    pub notifications: usize,
 }
 
 /// The server, and the latest line of each client.
@@ -46,6 +56,10 @@ pub struct Database {
     pub clock_ahead: Mutex<i64>,
     /// Whether it refuses all writes, as while a table is locked.
     pub is_locked: Mutex<bool>,
+    /// The time that it takes for a commit, and for each thousand of its rows.
+    pub commit_time: Mutex<(Duration, Duration)>,
+    /// Ends long polls.
+    committed: Notify,
     began: Instant,
     lines: Mutex<BTreeMap<usize, Arc<Line>>>,
 }
@@ -74,6 +88,13 @@ pub struct Condition {
     pub is_newer: bool,
     /// See [`Mishap`].
     pub mishap: Option<Mishap>,
+    /// The extra delay of its commits alone, as on a narrow line.
+    pub upload_time: Duration,
+    /// Whether the next notices that it reads are damaged.
+    pub loses_notices: bool,
+    /// That of its last poll.
+    interest: Option<Interest>,
+    has_overlapped: bool,
 }
 
 /// One client's way to the server.
@@ -96,6 +117,8 @@ impl Database {
             costs: Mutex::default(),
             clock_ahead: Mutex::default(),
             is_locked: Mutex::default(),
+            commit_time: Mutex::default(),
+            committed: Notify::new(),
             began,
             lines: Mutex::default(),
         })
@@ -109,7 +132,6 @@ impl Database {
     pub async fn backend(self: &Arc<Self>, number: usize, is_deaf: bool) -> Result<(Remote, Arc<Hub>)> {
         let hub = Arc::new(Hub::default());
         let bell = Arc::new(Bell::default());
-        bell.connected(!is_deaf);
         let condition = Mutex::new(Condition { is_deaf, ..Condition::default() });
         let line = Arc::new(Line {
             condition,
@@ -176,26 +198,51 @@ impl Database {
     }
 
     fn ring(&self, ring: impl Fn(&Bell)) {
+        self.costs.lock().notifications += 1;
         self.lines
             .lock()
             .values()
-            .filter(|line| !line.condition.lock().is_deaf)
+            .filter(|line| line.listens_for(Interest::Notices))
             .for_each(|line| ring(&line.bell));
     }
 
-    fn submit(&self, batches: Vec<Bytes>) {
+    fn submit(&self, batches: Vec<Submitted>, wakes: bool) {
         self.model.lock().submit(batches);
-        self.ring(Bell::submitted);
+        if wakes && self.model.lock().commits_in_progress == 0 {
+            self.ring(Bell::submitted);
+        }
     }
 
-    fn commit(&self, commit: &Commit) -> bool {
-        if !self.model.lock().commit(self.now(), commit) {
+    fn has_line(&self, is_wanted: impl Fn(&Line) -> bool) -> bool {
+        // A client that was dropped has closed its connections.
+        self.lines.lock().values().any(|line| Arc::strong_count(line) > 1 && is_wanted(line))
+    }
+
+    fn poll(&self, poll: &Poll) -> Polled {
+        let mut polled = self.model.lock().poll(self.now(), poll);
+        polled.has_no_waiters = !self.has_line(|line| line.listens_for(Interest::Results));
+        // An applier behind a pooler holds no lock to wait for.
+        polled.can_wait &=
+            self.has_line(|line| line.client == polled.head.applier && line.listens_for(Interest::Nothing));
+        polled
+    }
+
+    fn commit(&self, commit: &Commit, took: Duration) -> bool {
+        let is_connected = |client: &u64| {
+            self.has_line(|line| line.client == *client && line.listens_for(Interest::Notices))
+        };
+        let began = self.now() - took.as_millis() as u64;
+        if !commit.recipients.iter().all(is_connected) || !self.model.lock().commit(began, commit) {
+            self.costs.lock().refused += 1;
             return false;
         }
-        let channels: Vec<_> = commit.messages.iter().map(|(channel, _)| *channel).collect();
-        self.ring(|bell| {
-            bell.committed(commit.mark().number, Some(&channels[..]).filter(|_| commit.applier != NOBODY));
-        });
+        self.committed.notify_waiters();
+        let announcement = &commit.announcement;
+        let has_awaited_results = !announcement.result_channels.is_empty()
+            && self.has_line(|line| line.listens_for(Interest::Results));
+        if announcement.is_needed() || has_awaited_results {
+            self.ring(|bell| bell.committed(commit.mark().number, announcement));
+        }
         let mut costs = self.costs.lock();
         costs.commits += 1;
         costs.rows += commit.inserted.len() + commit.deleted.len();
@@ -208,6 +255,50 @@ fn broken() -> Error {
 }
 
 impl Line {
+    fn listens_for(&self, interest: Interest) -> bool {
+        let condition = self.condition.lock();
+        !condition.is_deaf && !condition.is_killed && condition.interest >= Some(interest)
+    }
+
+    async fn wait_and_poll(&self, poll: &Poll) -> Result<Polled> {
+        let (database, mut polled) =
+            self.call(|database| Ok((database.clone(), database.poll(poll)))).await?;
+        let began = Instant::now();
+        while poll.mode == PollMode::Long
+            && polled.can_wait
+            && polled.messages.is_empty()
+            && began.elapsed() < LONG_POLL_TIME
+        {
+            _ = timeout_at(began + LONG_POLL_TIME, database.committed.notified()).await;
+            polled = Polled { server_time: began.elapsed(), ..database.poll(poll) };
+        }
+        self.end_of_pause().await;
+        let mut condition = self.condition.lock();
+        for (_, message) in polled.messages.iter_mut().filter(|(channel, _)| channel.0 != self.client) {
+            if std::mem::take(&mut condition.loses_notices) {
+                message.truncate(1);
+            }
+        }
+        if condition.is_killed { Err(broken()) } else { Ok(polled) }
+    }
+
+    /// Lets the time of a commit pass, and returns the server's share of it.
+    async fn wait_for_commit(&self, commit: &Commit) -> Duration {
+        let Some(database) = self.database.upgrade() else { return Duration::ZERO };
+        let (fixed, per_thousand_rows) = *database.commit_time.lock();
+        let time = fixed + per_thousand_rows * (commit.inserted.len() + commit.deleted.len()) as u32 / 1_000;
+        let upload_time = self.condition.lock().upload_time;
+        if !upload_time.is_zero() {
+            sleep(upload_time).await;
+        }
+        if !time.is_zero() {
+            database.model.lock().commits_in_progress += 1;
+            sleep(time).await;
+            database.model.lock().commits_in_progress -= 1;
+        }
+        time
+    }
+
     async fn end_of_pause(&self) {
         while let Some(end) = { self.condition.lock().paused_until.filter(|end| *end > Instant::now()) } {
             sleep_until(end).await;
@@ -248,28 +339,46 @@ impl Line {
 }
 
 impl Server for Line {
-    fn submit(&self, mut batches: Vec<Bytes>) -> Reply<'_, ()> {
+    fn submit(&self, mut batches: Vec<Submitted>, wakes: bool) -> Reply<'_, ()> {
         if self.condition.lock().is_newer {
-            batches.iter_mut().for_each(|batch| *batch = [&batch[..], &[127]].concat().into());
+            batches.iter_mut().for_each(|batch| batch.data = [&batch.data[..], &[127]].concat().into());
         }
-        Box::pin(self.write(move |database| database.submit(batches)))
+        Box::pin(self.write(move |database| database.submit(batches, wakes)))
     }
 
     fn poll<'a>(&'a self, poll: &'a Poll) -> Reply<'a, Polled> {
-        Box::pin(self.call(|database| Ok(database.model.lock().poll(database.now(), poll))))
+        self.condition.lock().interest = Some(poll.interest);
+        self.condition.lock().has_overlapped |= poll.mode == PollMode::Overlapped;
+        self.bell.connected(self.listens_for(Interest::Notices));
+        Box::pin(self.wait_and_poll(poll))
     }
 
     fn commit<'a>(&'a self, commit: &'a Commit, then: &'a Poll) -> Reply<'a, Option<Polled>> {
         let commit = commit.clone();
         let then = then.clone();
-        Box::pin(self.write(move |database| {
-            database.commit(&commit).then(|| database.model.lock().poll(database.now(), &then))
-        }))
+        self.condition.lock().has_overlapped = false;
+        Box::pin(async move {
+            let took = self.wait_for_commit(&commit).await;
+            let polled = self
+                .write(move |database| database.commit(&commit, took).then(|| database.poll(&then)))
+                .await?;
+            if polled.is_none()
+                && let Some(database) = self.database.upgrade()
+            {
+                database.costs.lock().refused_in_overlap += usize::from(self.condition.lock().has_overlapped);
+            }
+            Ok(polled)
+        })
+    }
+
+    fn can_overlap(&self) -> bool {
+        self.condition.lock().interest > Some(Interest::Nothing)
     }
 
     fn fetch<'a>(&'a self, needs: &'a [Need], purpose: Purpose) -> Reply<'a, Fetched> {
         Box::pin(self.call(move |database| {
-            database.costs.lock().misses += usize::from(purpose == Purpose::Turn);
+            database.costs.lock().fetches += 1;
+            database.costs.lock().misses += usize::from(matches!(purpose, Purpose::Turn | Purpose::Overlap));
             Ok(database.model.lock().fetch(database.now(), needs, purpose))
         }))
     }

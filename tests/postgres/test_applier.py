@@ -74,6 +74,8 @@ def test_a_command_that_the_applier_cannot_read_is_applied_by_its_sender(db, cli
 def test_a_client_gives_up_a_session_of_the_server_that_hangs(db):
     with ponos.sync.open(db.url(timeout=None)) as client:
         counts = client.map("counts")
+        counts.incr("other")
+        until(lambda: len(db.sessions()) == 2, "the sessions of a listener")
         frozen = db.sessions()
         for pid in frozen:
             os.kill(pid, signal.SIGSTOP)

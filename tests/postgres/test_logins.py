@@ -27,7 +27,10 @@ def session_of(db, url):
     question = "SELECT DISTINCT usename, datname, application_name FROM pg_stat_activity WHERE pid = ANY (%s)"
     with psycopg.connect(url) as connection:
         (wanted,) = db.rows(question, [connection.info.backend_pid])
-    with ponos.sync.open(f"{url}{'&' if '?' in url else '?'}schema={db.schema}"):
+    with (
+        ponos.sync.open(f"{url}{'&' if '?' in url else '?'}schema={db.schema}") as client,
+        client.map("polled"),
+    ):
         of_schema = f"SELECT pid FROM pg_stat_activity WHERE query LIKE '%{db.schema}\".poll%' AND pid <> pg_backend_pid()"
         pids = until(lambda: [pid for (pid,) in db.rows(of_schema)], "its session")
         assert db.rows(question, pids) == [wanted]
@@ -154,7 +157,10 @@ def test_no_error_has_the_password(db, ann, endings, caplog):
         with pytest.raises(ponos.PonosError, match=cause) as raised:
             ponos.sync.open(url)
         assert "hunter2" not in f"{raised.value} {raised.value!r}"
-    with ponos.sync.open(db.url(listen_url=f"postgres://{login}@127.0.0.1:{db.server.port}")):
+    with (
+        ponos.sync.open(db.url(listen_url=f"postgres://{login}@127.0.0.1:{db.server.port}")) as client,
+        client.map("notes"),
+    ):
         until(lambda: "listen_url" in caplog.text, "the warning")
     assert "hunter2" not in caplog.text
     ended = ponos_command("ls", "--url", db.url(login=login))
@@ -176,8 +182,10 @@ def test_a_client_has_a_fixed_number_of_connections(db, has_listen_url, connecti
 
     async def main():
         async with ponos.open(db.url(listen_url=db.server.url if has_listen_url else None)) as client:
+            until(lambda: len(db.sessions()) == 1, "one session")
+            await use(client, 10)
+            until(lambda: len(db.sessions()) == connections, "the sessions of a listener")
             first = tuple(db.sessions())
-            assert len(first) == connections
             assert set(await asyncio.gather(*(use(client, number) for number in range(10)))) == {first}
 
     asyncio.run(main())

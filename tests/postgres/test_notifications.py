@@ -171,6 +171,7 @@ def test_a_client_whose_connection_is_ended_listens_again_and_misses_nothing(db,
     writers_url = db.url(application_name="writer")
     with ponos.sync.open(db.url(listen_url=db.server.url)) as client, ponos.sync.open(writers_url) as writer:
         copy = client.map("notes")
+        until(lambda: len(db.sessions()) == 3 and listeners(db), "a listener")
         before = db.sessions()
         db.rows("SELECT pg_terminate_backend(%s, 60000)", before[victim])
         writer.map("notes").set("key", b"value")
@@ -188,7 +189,8 @@ def listeners(db):
 def test_a_listener_that_falls_silent_delays_no_task_for_good(db):
     writers_url = db.url(application_name="writer")
     with ponos.sync.open(db.url(listen_url=db.server.url)) as client, ponos.sync.open(writers_url) as writer:
-        (listener,) = listeners(db)
+        _notes = client.map("notes")
+        (listener,) = until(lambda: listeners(db), "a listener")
         os.kill(listener, signal.SIGSTOP)
         try:
             with client.pool("jobs").work({"echo": lambda job: job.payload}):

@@ -8,7 +8,7 @@ import psycopg
 import pytest
 from observed import finding, metric
 from ponos_testing.processes import ponos_command
-from ponos_testing.waiting import HANG_SECONDS
+from ponos_testing.waiting import HANG_SECONDS, until, until_passes
 
 REQUESTS = [
     "SELECT ponos.enqueue('jobs', 'echo', 'x')",
@@ -171,3 +171,21 @@ def test_a_role_that_reads_all_data_reads_the_views(db, client):
     role, login = db.add_role("analyst")
     db.rows(f"GRANT pg_read_all_data TO {role}")
     assert allowed_to(db, login) == VIEWS + OWNERS[:2]
+
+
+@pytest.mark.usefixtures("client")
+def test_rights_that_a_restore_has_yet_to_grant_are_not_named_as_the_cause(db):
+    role, login = db.add_role("web")
+    db.rows("SELECT ponos.grant_to(%s, 'worker')", role)
+    with ponos.sync.open(db.url(login=login, timeout="2s")) as web:
+        pool = until_passes(lambda: web.pool("jobs"))
+        db.rows(
+            f"REVOKE USAGE ON SCHEMA {db.schema} FROM {role}; ALTER TABLE ponos.eras DROP CONSTRAINT eras_pkey"
+        )
+
+        def refusal():
+            with pytest.raises(ponos.PonosError) as raised:
+                pool.enqueue("send", b"")
+            return str(raised.value)
+
+        until(lambda: "half restored" in refusal(), refusal)

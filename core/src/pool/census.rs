@@ -29,6 +29,9 @@ const BUDGET: usize = 20_000;
 /// The fewest entries that a step through the ready queues reads.
 const STEP: usize = 2;
 
+/// It reads the first tasks of this many queues together.
+const FRONTS_PER_READ: usize = 16;
+
 /// How many such searches run side by side.
 const SEARCHES: usize = 32;
 
@@ -206,13 +209,15 @@ impl Shared {
         Ok(tasks)
     }
 
-    /// The first entry of each ready queue with this prefix.
-    async fn fronts(&self, prefix: &[u8]) -> Result<Vec<Key>> {
+    /// The first entry of each ready queue, and the tasks of those.
+    async fn fronts(&self) -> Result<(Vec<Key>, Vec<Task>)> {
         let mut fronts: Vec<Key> = Vec::new();
+        let mut tasks = Vec::new();
+        let mut looked_up = 0;
         let mut from = Key::new();
         let mut limit = STEP;
         loop {
-            let entries = self.range(prefix, &from, limit).await?;
+            let entries = self.range(&[State::Ready as u8], &from, limit).await?;
             let is_last = entries.len() < limit;
             let before = fronts.len();
             for entry in entries {
@@ -220,23 +225,32 @@ impl Shared {
                     fronts.push(entry);
                 }
             }
-            let Some(last) = fronts.last().filter(|_| !is_last) else { return Ok(fronts) };
+            // A task that starts before it is read costs a search of its queue.
+            let has_many = fronts.len() - looked_up >= FRONTS_PER_READ;
+            if has_many || (is_last && looked_up < fronts.len()) {
+                tasks.extend(self.tasks_at(&fronts[looked_up..]).await?);
+                looked_up = fronts.len();
+            }
+            let Some(last) = fronts.last().filter(|_| !is_last) else { return Ok((fronts, tasks)) };
             from = keys::queue_of(last).to_vec().then(keys::LAST);
-            // Short queues are read many at once, and long ones are skipped.
-            limit = if fronts.len() - before > 1 { (limit * 4).min(PAGE) } else { STEP };
+            // Short queues are read many at once, and long ones are skipped. A whole page now and then shows which they are.
+            limit = match fronts.len() - before {
+                _ if has_many => PAGE,
+                2.. => (limit * 4).min(PAGE),
+                _ => STEP,
+            };
         }
     }
 
     /// A cohort for each ready queue, and how many tasks may be older than the oldest that was found.
     #[boxed]
     async fn ready_queues(&self) -> Result<(Vec<Cohort>, u64)> {
-        let fronts = self.fronts(&[State::Ready as u8]).await?;
+        let (fronts, firsts) = self.fronts().await?;
         if fronts.is_empty() {
             return Ok((Vec::new(), 0));
         }
         let queues: Vec<Key> = fronts.iter().map(|front| keys::queue_of(front).to_vec()).collect();
-        let (records, firsts, priorities) =
-            tokio::try_join!(biased; self.get(&queues), self.tasks_at(&fronts), self.priorities())?;
+        let (records, priorities) = tokio::try_join!(biased; self.get(&queues), self.priorities())?;
         let mut firsts: BTreeMap<Key, Task> =
             firsts.into_iter().map(|task| (keys::entry(&task), task)).collect();
         let share = (BUDGET / fronts.len()).max(STEP);

@@ -6,12 +6,16 @@
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use parking_lot::Mutex;
 use ponos_engine::stream::StreamSink;
 use ponos_model::stream::cursor::{Cursor, Step};
 use ponos_model::stream::record::{Batch, EventId};
+use ponos_model::stream::rotation::Taken;
 use tokio::sync::{Notify, watch};
+
+use super::seats::Seats;
 
 /// How many bytes of events are kept for readers and sinks that are a moment behind.
 const KEPT: usize = 1 << 20;
@@ -40,6 +44,7 @@ pub(super) struct LocalStream {
     deaf: AtomicBool,
     /// The sinks to wake when a group changes.
     groups: Mutex<HashMap<String, Vec<Arc<Notify>>>>,
+    pub(super) seats: Seats,
 }
 
 /// The latest events, without holes.
@@ -203,6 +208,20 @@ impl StreamSink for LocalStream {
         for notify in self.groups.lock().get(group).into_iter().flatten() {
             notify.notify_one();
         }
+    }
+
+    fn taken(&self, taken: &Taken) {
+        self.seats.note_taken(taken);
+    }
+
+    fn group_delays(&self, last: u64) -> Option<Vec<(u64, Duration)>> {
+        let delays = self.seats.delays(self.last().seq, last);
+        // Each reader and each consumer has a receiver.
+        (!delays.is_empty() && delays.len() == self.known.receiver_count()).then_some(delays)
+    }
+
+    fn awaits_taken(&self) -> bool {
+        self.seats.awaits_taken()
     }
 
     fn lost(&self) {

@@ -35,6 +35,7 @@ mod pull;
 mod reader;
 mod redrive;
 mod reply;
+mod seats;
 pub(crate) mod serve;
 mod shared;
 mod sink;

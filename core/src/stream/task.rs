@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use ponos_base::handler::Admission;
 use ponos_base::rt::Tasks;
 use ponos_base::time::{self, Instant};
@@ -27,6 +28,7 @@ use tokio::sync::{Notify, watch};
 use super::buffer::DeliveryBuffer;
 use super::event::Item;
 use super::local::Known;
+use super::seats::Seat;
 use super::shared::Shared;
 use crate::handle::Handle;
 
@@ -37,6 +39,7 @@ mod expiry;
 mod membership;
 mod rejoin;
 mod report;
+mod rotation;
 mod speculative;
 mod suspects;
 
@@ -61,6 +64,9 @@ pub(super) struct Task {
     membership: Arc<dyn GroupEngine>,
     /// Told of changes of the group.
     group_changed: Arc<Notify>,
+    seat: Arc<Mutex<Seat>>,
+    /// Whether it had no room when it last looked for events.
+    was_full: bool,
     known: watch::Receiver<Known>,
     /// How far the stream had gone when it looked last, and in which generation.
     seen: Cursor,
@@ -137,6 +143,7 @@ impl Task {
         let seen = Cursor::behind(known.borrow().last);
         let (lanes, scan) = (BTreeMap::new(), Scan::default());
         Self {
+            seat: shared.local.seats.add(&group),
             shared,
             buffer,
             group,
@@ -148,6 +155,7 @@ impl Task {
             member_generation: 0,
             lanes,
             scan,
+            was_full: false,
             gathered: 0,
             edited: 0,
             is_paused: false,
@@ -270,7 +278,12 @@ impl Task {
             .min()
             .map(Duration::from_millis);
         let hoard = self.idle_for().map(|idle| HOARD.saturating_sub(idle).max(Duration::from_millis(1)));
-        let soonest = soonest.into_iter().chain(hoard).chain(self.is_refused.then_some(AGAIN)).min();
+        let soonest = soonest
+            .into_iter()
+            .chain(hoard)
+            .chain(self.until_own_turn())
+            .chain(self.is_refused.then_some(AGAIN))
+            .min();
         tokio::select! {
             () = self.buffer.kick.notified() => self.look |= self.handing_on,
             () = self.group_changed.notified() => self.look = true,

@@ -17,7 +17,7 @@ use tokio::sync::oneshot;
 use crate::bell::Bell;
 use crate::clock::Clock;
 use crate::driver::Driver;
-use crate::outbox::{Job, behind};
+use crate::lane::{Job, behind};
 use crate::reader::{Hints, Rows};
 use crate::server::{Fetched, Need, Purpose, Server};
 use crate::shared::Shared;
@@ -159,11 +159,15 @@ impl Backend for Remote {
     fn apply(&self, command: Command) -> Reply<'_, Answer> {
         let (caller, answer) = oneshot::channel();
         let mut jobs = self.shared.jobs.lock();
-        if !self.shared.is_closed.load(Ordering::SeqCst) {
+        let is_taken = !self.shared.is_closed.load(Ordering::SeqCst);
+        if is_taken {
             jobs.push(Job { command, caller, since: time::awake() });
             self.shared.bell.wake.notify_one();
         }
-        Box::pin(self.explaining(async { answer.await.map_err(|_| closed())? }, true))
+        Box::pin(self.explaining(
+            async move { answer.await.map_err(|_| closed().with_maybe_applied(is_taken))? },
+            true,
+        ))
     }
 
     fn read(&self, query: Query) -> Reply<'_, Found> {
@@ -211,7 +215,12 @@ impl Backend for Remote {
         drop(jobs);
         self.shared.bell.wake.notify_one();
         Box::pin(async {
-            self.driver.ended().await;
+            tokio::select! {
+                biased;
+                () = self.driver.ended() => {}
+                // All callers have given up by then.
+                () = time::sleep_awake(time::awake() + self.shared.timeout) => self.driver.stop_and_wait().await,
+            }
             Ok(())
         })
     }

@@ -3,25 +3,30 @@
 //! A batch is a [`Header`] and then its commands, in the format of postcard. Every release can read the header, so an applier can tell
 //! the sender of a command that it does not know.
 
+use std::sync::Arc;
+
 use bytes::Bytes;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_store::machine::sessions::{BatchId, Rejection};
 use ponos_store::machine::{Answer, Command};
 use serde::{Deserialize, Serialize};
 
+use crate::server::{Flags, Submitted};
+
 /// The fitness of a client to be the applier. An applier hands its turn to a fitter one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Fitness {
     pub(crate) rank: Rank,
-    /// Its round trip to the server, in milliseconds.
-    pub(crate) round_trip: u64,
+    /// See [`Speed::delay_ms`](crate::speed::Speed::delay_ms).
+    pub(crate) delay_ms: u64,
 }
 
 impl Fitness {
-    /// All clients wait for the applier's round trips, so a far greater distance counts before the rank.
+    /// All clients wait for the applier, so a far greater delay counts before the rank.
     pub(crate) fn is_better_than(self, other: Self) -> bool {
-        let is_far = |one: Self, other: Self| one.round_trip > 3 * other.round_trip + 10;
-        is_far(other, self) || (self.rank > other.rank && !is_far(self, other))
+        let is_slower =
+            |one: Self, other: Self| one.delay_ms > other.delay_ms.saturating_mul(3).saturating_add(10);
+        is_slower(other, self) || (self.rank > other.rank && !is_slower(self, other))
     }
 }
 
@@ -44,18 +49,26 @@ pub(crate) struct Header {
     pub(crate) fitness: Fitness,
 }
 
-/// A batch that was read from the inbox.
-pub(crate) struct Received {
+/// A batch to apply.
+pub(crate) struct Batch {
     pub(crate) header: Header,
+    /// See [`Submitted::flags`].
+    pub(crate) flags: Option<Flags>,
     /// Absent if this release does not know one of them.
-    pub(crate) commands: Option<Vec<Command>>,
+    pub(crate) commands: Option<Arc<[Command]>>,
+}
+
+impl Batch {
+    pub(crate) fn has(&self, flag: Flags) -> bool {
+        self.flags.is_some_and(|flags| flags.has(flag))
+    }
 }
 
 /// Why a command was not applied.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Failure {
     Error(ErrorKind, String),
-    /// It would overtake requests that were committed before it. Its client sends it again.
+    /// It would overtake requests that were committed before it, or the commit is too large already. Its client sends it again.
     Behind,
 }
 
@@ -91,9 +104,9 @@ pub(crate) fn encode(header: &Header, commands: &[u8]) -> Bytes {
 }
 
 /// Returns `None` if even its header is damaged.
-pub(crate) fn decode(batch: &[u8]) -> Option<Received> {
-    let (header, rest) = postcard::take_from_bytes(batch).ok()?;
-    Some(Received { header, commands: decode_commands(rest) })
+pub(crate) fn decode(batch: &Submitted) -> Option<Batch> {
+    let (header, rest) = postcard::take_from_bytes(&batch.data).ok()?;
+    Some(Batch { header, flags: batch.flags, commands: decode_commands(rest).map(Arc::from) })
 }
 
 fn decode_commands(mut bytes: &[u8]) -> Option<Vec<Command>> {

@@ -17,6 +17,19 @@ const OVERHEAD: usize = 128;
 #[derive(Debug)]
 pub(crate) struct Miss(pub(crate) Key);
 
+/// The value that a write has replaced.
+#[derive(Debug)]
+pub(crate) enum Before {
+    Unknown,
+    Known(Option<Bytes>),
+}
+
+impl Before {
+    pub(crate) fn is(&self, value: Option<&Bytes>) -> bool {
+        matches!(self, Self::Known(known) if known.as_ref() == value)
+    }
+}
+
 /// Keys between two spans.
 pub(crate) struct Hole {
     pub(crate) from: Key,
@@ -142,12 +155,12 @@ impl Known {
 
 impl Cache {
     pub(crate) fn get(&self, table: Table, key: &[u8]) -> Result<Option<Bytes>, Miss> {
-        let known = self.tables.get(&table).ok_or_else(|| Miss(key.into()))?;
+        let known = self.tables.get(&table).ok_or_else(|| Miss(Key::from_slice(key)))?;
         if let Some(row) = known.rows.get(key) {
             row.used.set(self.tick);
             return Ok(Some(row.value.clone()));
         }
-        if known.known_until(key) > key { Ok(None) } else { Err(Miss(key.into())) }
+        if known.known_until(key) > key { Ok(None) } else { Err(Miss(Key::from_slice(key))) }
     }
 
     /// Visits the rows of a range as far as they are known.
@@ -191,6 +204,8 @@ impl Cache {
         let Need { table, from, end, wanted } = need.clone();
         let (start, span) = match wanted {
             Wanted::Count => return,
+            // A row is known without a span.
+            Wanted::Row if !part.rows.is_empty() => (end.clone(), Span { end, readahead: 0 }),
             Wanted::Row => (from, Span { end, readahead: 0 }),
             Wanted::Page { is_reversed: true, .. } => (part.cut.unwrap_or(from), Span { end, readahead: 0 }),
             Wanted::Page { rows, .. } => (from, Span { end: part.cut.unwrap_or(end), readahead: rows }),
@@ -218,17 +233,24 @@ impl Cache {
         }
     }
 
-    /// Takes in a write.
-    pub(crate) fn set(&mut self, table: Table, key: &[u8], value: Option<Bytes>) {
-        let rows = &mut self.tables.entry(table).or_default().rows;
+    /// Takes in a write. Returns what the key had before.
+    pub(crate) fn set(&mut self, table: Table, key: &[u8], value: Option<Bytes>) -> Before {
+        let known = self.tables.entry(table).or_default();
         let old = match value {
             Some(value) => {
                 self.bytes += size(key, &value);
-                rows.insert(key.into(), Row { value, used: Cell::new(self.tick) })
+                known.rows.insert(Key::from_slice(key), Row { value, used: Cell::new(self.tick) })
             }
-            None => rows.remove(key),
+            None => known.rows.remove(key),
         };
-        self.bytes -= old.map_or(0, |old| size(key, &old.value));
+        match old {
+            Some(old) => {
+                self.bytes -= size(key, &old.value);
+                Before::Known(Some(old.value))
+            }
+            None if known.known_until(key) > key => Before::Known(None),
+            None => Before::Unknown,
+        }
     }
 
     /// Ends a turn. If it takes more than `limit` bytes, it drops the rows that were not used for longest, until it takes half.

@@ -13,10 +13,11 @@ use ponos_store::transaction::Moment;
 use proptest::collection::{btree_set, vec};
 use proptest::prelude::*;
 
+use crate::applier::Applier;
 use crate::batch::{self, Fitness, Header, Outcome, Rank};
 use crate::cache::Cache;
 use crate::model::Model;
-use crate::server::{Commit, Inbox, Need, Purpose, Wanted};
+use crate::server::{Commit, Flags, Need, Purpose, Submitted, Wanted};
 use crate::turn;
 
 /// A store without rows, whose syncs claim as many tasks as the applier's do.
@@ -43,12 +44,14 @@ fn fill(cache: &mut Cache, model: &Model, needs: &[Need]) {
         .for_each(|(need, part)| cache.fill(need, part));
 }
 
-/// Plays the traffic of a pool through the bytes of batches, with a cache of this size. Returns how many fetches that took.
+/// Plays the traffic of a pool through the bytes of batches, with a cache of this size. Each batch runs while the commit of the one
+/// before is under way. Returns how many fetches that took.
 fn fetches_of_a_pool(seed: u64, cache_bytes: usize) -> usize {
     let pool = Object::new("scope", Kind::Pool, "name", "");
     let mut traffic = Traffic::new(seed);
     let mut model = Model::default();
-    let mut cache = Cache::default();
+    let mut applier = Applier::default();
+    let mut sent = Commit::default();
     let mut whole = Buffer::default();
     let mut fetches = 0;
     for number in 1..=200 {
@@ -65,28 +68,25 @@ fn fetches_of_a_pool(seed: u64, cache_bytes: usize) -> usize {
         let header = Header {
             id: BatchId { client: 1, deadline: u64::MAX, number },
             answered: 0,
-            fitness: Fitness { rank: Rank::Caller, round_trip: 0 },
+            fitness: Fitness { rank: Rank::Caller, delay_ms: 0 },
         };
-        let received = batch::decode(&batch::encode(&header, &encoded)).unwrap();
-        let mut turn = loop {
-            match turn::run(
-                &cache,
-                moment,
-                &Inbox::default(),
-                &[(received.header, received.commands.as_deref())],
-            ) {
-                Ok(turn) => break turn,
-                Err(needs) => fill(&mut cache, &model, &needs),
-            }
+        let submitted = Submitted { data: batch::encode(&header, &encoded), flags: Some(Flags::default()) };
+        applier.add_own(vec![batch::decode(&submitted).unwrap()]);
+        let is_stored_early = number % 2 == 0;
+        assert!(!is_stored_early || model.commit(0, &sent));
+        applier.step(moment, false);
+        while applier.draft.is_empty() {
+            let needs = applier.take_needs();
+            applier.fill(&needs, model.fetch(0, &needs, Purpose::Turn).parts);
             fetches += 1;
-        };
-        let commit = Commit { after: model.head(0).mark, ..turn.changes(&cache) };
-        let (_, message) = commit.messages.iter().find(|(channel, _)| channel.0 == 1).unwrap();
+            applier.step(moment, false);
+        }
+        assert!(is_stored_early || model.commit(0, &sent));
+        applier.confirm(sent.mark(), cache_bytes);
+        assert!(applier.cache.bytes() <= cache_bytes);
+        sent = applier.seal(moment, 2, &[]);
+        let (_, message) = sent.messages.iter().find(|(channel, _)| channel.0 == 1).unwrap();
         assert_eq!(batch::decode_outcomes(message), [(header.id, Outcome::Applied(wanted))], "seed {seed}");
-        assert!(model.commit(0, &commit));
-        turn.update(&mut cache);
-        cache.tick(cache_bytes);
-        assert!(cache.bytes() <= cache_bytes);
     }
     fetches
 }

@@ -9,26 +9,37 @@ use ponos_base::time::{self, Instant};
 use ponos_model::backoff::doubled;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_store::notice::{self, Channel};
-use ponos_store::transaction::Moment;
 
+use crate::applier::Applier;
 use crate::batch::{self, Fitness, Outcome, Outcomes, Rank};
-use crate::cache::Cache;
+use crate::deferrals::Deferrals;
+use crate::lane::Lane;
 use crate::outbox::Outbox;
-use crate::pace::{Backlog, Pace, Step};
-use crate::server::{Commit, Continuity, Head, Inbox, KEPT, Mark, NOBODY, Poll, Polled, Purpose, VACANT};
+use crate::pace::{Pace, Step};
+use crate::server::{Continuity, Flags, Head, Interest, KEPT, Mark, NOBODY, Poll, PollMode, Polled, VACANT};
 use crate::shared::Shared;
-use crate::turn::{self, Applied, Batch};
+use crate::speed::Speed;
 
-/// The most bytes of the applier's cache.
-const CACHE: usize = 32 << 20;
+mod commits;
+
 /// The first and the longest pause after a failure, in milliseconds.
 const BACKOFF: (u64, u64) = (10, 250);
 /// For how long a heartbeat makes a client a worker, and a refusal keeps it from stepping in for others.
 const REMEMBERED: Duration = Duration::from_secs(30);
 /// For how long a channel stays subscribed that is not needed any more. A caller that waits for one task after another needs it again.
 const LINGER: Duration = Duration::from_secs(5);
-/// The machine's time stands still while the server's is behind it by less than this. Further back, it follows.
-const MAX_CLOCK_ROLLBACK_MS: u64 = 60_000;
+/// A heartbeat wakes the applier only this soon after a call, as when a worker joins. Others wait for its next poll.
+const URGENT_HEARTBEAT_PERIOD: Duration = Duration::from_millis(100);
+
+/// A poll that is under way.
+struct Asked {
+    poll: Poll,
+    /// Its place among the polls of this client, from 1 on.
+    number: u64,
+    /// When it began, by two clocks.
+    at: Instant,
+    steady_ms: u64,
+}
 
 pub(crate) struct Driver {
     shared: Arc<Shared>,
@@ -38,21 +49,25 @@ pub(crate) struct Driver {
     reached: Option<Mark>,
     head: Head,
     run: u64,
-    /// The inbox as of the head, while this client may make the next commit.
-    inbox: Option<Inbox>,
-    /// Whether it has a command that is newer than its last poll, and must not overtake a request that came between the two.
-    is_inbox_old: bool,
-    has_polled_for_order: bool,
-    /// Its shortest round trip lately, in milliseconds.
-    round_trip: u64,
-    /// The rows as of the commit `cached`.
-    cache: Cache,
-    cached: Mark,
+    /// Whether this client may make the next commit.
+    has_turn: bool,
+    applier: Applier,
+    /// The machine's time in its last run.
+    machine_time: u64,
+    /// Before this, the applier does not work while its commit is under way.
+    overlaps_from: Instant,
+    polls: u64,
+    speed: Speed,
+    deferrals: Deferrals,
+    interest: Interest,
+    /// See [`Polled::has_no_waiters`].
+    has_no_waiters: bool,
     /// Its channels, sorted, and when those were last dropped that it does not need.
     channels: Vec<Channel>,
     pruned: Instant,
     /// Since when it listens.
     listening: Option<Instant>,
+    last_call: Instant,
     last_heartbeat: Option<Instant>,
     last_refusal: Option<Instant>,
     /// The wall clock at its last poll. The other one stands still while the machine sleeps.
@@ -73,12 +88,16 @@ impl Driver {
             reached: None,
             head: Head::default(),
             run: 0,
-            inbox: None,
-            is_inbox_old: false,
-            has_polled_for_order: false,
-            round_trip: u64::MAX,
-            cache: Cache::default(),
-            cached: Mark::default(),
+            has_turn: false,
+            applier: Applier::default(),
+            machine_time: 0,
+            overlaps_from: now,
+            polls: 0,
+            speed: Speed::new(now),
+            deferrals: Deferrals::default(),
+            interest: Interest::Nothing,
+            has_no_waiters: false,
+            last_call: now,
             channels: Vec::new(),
             pruned: now,
             listening: None,
@@ -94,7 +113,7 @@ impl Driver {
     /// Learns the server's clock and its last commit.
     pub(crate) async fn begin(&mut self) -> Result<()> {
         self.subscribe(time::awake());
-        self.poll(None).await
+        self.poll(None, PollMode::Short).await
     }
 
     /// Works until the client is closed.
@@ -115,29 +134,57 @@ impl Driver {
 
     fn next_step(&mut self) -> Step {
         let now = time::awake();
-        for job in std::mem::take(&mut *self.shared.jobs.lock()) {
-            self.last_heartbeat = job.command.is_heartbeat().then_some(now).or(self.last_heartbeat);
-            self.outbox.push(job);
-        }
+        self.take_jobs(now);
         self.subscribe(now);
-        self.outbox.expire(now);
+        self.outbox.lanes().for_each(|lane| lane.expire(now));
         if let Some(poller) = &self.poller {
             self.pace.must_poll |= poller.take_request();
-            self.outbox.end_skipped_session(self.shared.clock.now());
+            self.outbox.lanes().for_each(|lane| lane.end_skipped_session(self.shared.clock.now()));
         }
         let has_slept = time::wall_ms().abs_diff(self.polled_at) > time::whole_ms(KEPT);
         self.pace.must_poll |= !self.outbox.is_empty() && (has_slept || self.pace.is_stale(now));
-        // More commands would call for another poll, and so on for ever.
-        if !std::mem::take(&mut self.has_polled_for_order) && !self.pace.must_poll {
-            self.is_inbox_old |= self.outbox.seal(now, self.shared.clock.now());
+        if !self.pace.must_poll {
+            self.seal_batches(now);
         }
-        self.pace.inbox = self.inbox.as_ref().map(|inbox| !inbox.is_empty());
-        let has_unsubmitted = self.outbox.has_unsubmitted();
-        let backlog = self.outbox.open_since().map(|since| Backlog { since, has_unsubmitted });
+        self.read_hints(now);
+        self.pace.held_until = self.holds_draft_until(now);
+        self.pace.inbox = self.has_turn.then(|| self.applier.has_work() && self.pace.held_until.is_none());
+        let backlog = self.outbox.backlog();
         self.pace.must_apply &= backlog.is_some();
-        self.has_polled_for_order = self.is_inbox_old && self.inbox.is_some();
-        self.pace.must_poll |= self.has_polled_for_order;
         self.pace.next(now, self.shared.bell.rings(), backlog)
+    }
+
+    fn take_jobs(&mut self, now: Instant) {
+        for job in std::mem::take(&mut *self.shared.jobs.lock()) {
+            if job.command.is_heartbeat() {
+                self.last_heartbeat = Some(now);
+            } else {
+                self.last_call = now;
+            }
+            self.outbox.push(job);
+        }
+    }
+
+    fn seal_batches(&mut self, now: Instant) {
+        let fitness = self.fitness();
+        for lane in self.outbox.lanes() {
+            lane.seal(now, self.shared.clock.now(), self.polls + 1);
+            if self.has_turn {
+                self.applier.add_own(lane.lend(fitness, 0));
+            }
+        }
+    }
+
+    fn read_hints(&mut self, now: Instant) {
+        for (commit, hint) in self.shared.bell.take_hints() {
+            // An applier learns by any such commit that it has lost the turn.
+            if commit > self.pace.reached
+                && (self.has_turn || self.deferrals.note(hint, &*self.shared.subscriber, now))
+            {
+                self.shared.bell.ring(commit);
+            }
+        }
+        self.pace.deferred = self.deferrals.due();
     }
 
     /// Updates its rank and its channels. Returns whether it has a new channel.
@@ -153,6 +200,13 @@ impl Driver {
         if !has_new_listener.swap(false, Ordering::SeqCst) && !prunes {
             return false;
         }
+        let interest = match self.listening {
+            None => Interest::Nothing,
+            Some(_) if subscriber.awaits_results() => Interest::Results,
+            Some(_) => Interest::Notices,
+        };
+        self.pace.must_poll |= interest > self.interest;
+        self.interest = self.interest.max(interest);
         let mut channels = subscriber.channels();
         channels.push(Channel(self.pace.client));
         let has_grown = channels.iter().any(|channel| self.channels.binary_search(channel).is_err());
@@ -180,10 +234,11 @@ impl Driver {
             return Ok(());
         }
         match step {
-            Step::Poll(patience) => self.poll(patience).await,
+            Step::Poll(patience) => self.poll(patience, PollMode::Short).await,
+            Step::LongPoll(patience) => self.poll(patience, PollMode::Long).await,
             Step::Submit => self.submit().await,
             Step::Resubmit => {
-                self.outbox.repeat();
+                self.outbox.lanes().for_each(Lane::repeat);
                 self.submit().await
             }
             Step::Apply => self.apply().await,
@@ -197,6 +252,8 @@ impl Driver {
                     () = self.shared.bell.wake.notified() => {}
                     () = time::sleep_awake(until) => {}
                 }
+                let now = time::awake();
+                self.speed.note_delay(now.saturating_duration_since(until), now);
                 Ok(())
             }
         }
@@ -206,17 +263,21 @@ impl Driver {
         let now = time::awake();
         tracing::debug!(%error, "a call to the server has failed");
         self.failures += 1;
-        self.inbox = None;
+        self.drop_turn();
         self.pace.must_poll = true;
         self.pace.neglected = None;
         if matches!(error.kind(), ErrorKind::Unavailable | ErrorKind::Timeout) {
-            self.outbox.repeat();
-            self.outbox.fail_unsent(now, self.shared.timeout / 2, error);
-            self.outbox.fail_waiting(now, self.shared.timeout / 2, error);
+            for lane in self.outbox.lanes() {
+                lane.repeat();
+                lane.fail_unsent(now, self.shared.timeout / 2, error);
+                lane.fail_waiting(now, self.shared.timeout / 2, error);
+            }
         } else {
             self.last_refusal = (!error.is_outage()).then_some(now);
-            self.outbox.abandon(error);
-            self.outbox.fail_waiting(now, Duration::ZERO, error);
+            for lane in self.outbox.lanes() {
+                lane.abandon(error);
+                lane.fail_waiting(now, Duration::ZERO, error);
+            }
         }
         // The first failure is mostly a connection that is made again at once.
         if self.failures == 2 {
@@ -227,36 +288,66 @@ impl Driver {
     }
 
     async fn submit(&mut self) -> Result<()> {
-        self.pace.submitted = time::awake();
-        let submitted = self.shared.server.submit(self.outbox.submit(self.fitness())).await;
+        let now = time::awake();
+        self.pace.submitted = now;
+        let is_notified = self.shared.bell.rings().works;
+        let has_calls = self.outbox.calls.backlog().is_some_and(|backlog| backlog.has_unsubmitted);
+        let waits = has_calls && self.pace.can_wait;
+        let wakes = has_calls || now < self.last_call + URGENT_HEARTBEAT_PERIOD || self.poller.is_some();
+        let flags = Flags::default()
+            .with(Flags::POLLED, waits || !is_notified)
+            .with(Flags::TAKES_PUSHES, is_notified);
+        let fitness = self.fitness();
+        let batches = self.outbox.lanes().flat_map(|lane| lane.submit(fitness, flags)).collect();
+        let since = self.outbox.backlog().map_or(now, |backlog| backlog.since);
+        let asked = waits.then(|| self.ask(self.reached, self.pace.patience(since, now), PollMode::Long));
+        // The poll for the answer shares the round trip.
+        let polling = async { Some(self.shared.server.poll(&asked.as_ref()?.poll).await) };
+        let (submitted, polled) = tokio::join!(biased; self.shared.server.submit(batches, wakes), polling);
         if submitted.as_ref().err().is_none_or(Error::maybe_applied) {
-            self.outbox.mark_sent();
+            self.outbox.lanes().for_each(Lane::mark_sent);
         }
-        submitted
-    }
-
-    const fn fitness(&self) -> Fitness {
-        Fitness { rank: self.pace.rank, round_trip: self.round_trip }
-    }
-
-    fn request(&self, after: Option<Mark>, patience: Option<Duration>) -> Poll {
-        self.shared.bell.reset();
-        Poll { after, client: self.pace.client, channels: self.channels.clone(), patience }
-    }
-
-    async fn poll(&mut self, patience: Option<Duration>) -> Result<()> {
-        let asked = time::steady_ms();
-        self.is_inbox_old = false;
-        let polled = self.shared.server.poll(&self.request(self.reached, patience)).await?;
-        self.round_trip = (time::steady_ms() - asked).min(self.round_trip.saturating_add(1));
-        self.receive(asked, polled);
+        submitted?;
+        if let Some((asked, polled)) = asked.zip(polled.transpose()?) {
+            self.receive(&asked, polled);
+        }
         Ok(())
     }
 
-    fn receive(&mut self, asked: u64, mut polled: Polled) {
+    fn fitness(&self) -> Fitness {
+        Fitness { rank: self.pace.rank, delay_ms: self.speed.delay_ms(time::awake()) }
+    }
+
+    /// Begins a poll.
+    fn ask(&mut self, after: Option<Mark>, patience: Option<Duration>, mode: PollMode) -> Asked {
+        if mode != PollMode::Overlapped {
+            self.shared.bell.reset();
+            self.deferrals = Deferrals::default();
+        }
+        self.polls += 1;
+        let poll = Poll {
+            after,
+            client: self.pace.client,
+            channels: self.channels.clone(),
+            patience,
+            interest: self.interest,
+            mode,
+        };
+        Asked { poll, number: self.polls, at: time::awake(), steady_ms: time::steady_ms() }
+    }
+
+    async fn poll(&mut self, patience: Option<Duration>, mode: PollMode) -> Result<()> {
+        let asked = self.ask(self.reached, patience, mode);
+        let polled = self.shared.server.poll(&asked.poll).await?;
         let now = time::awake();
-        self.shared.clock.observe(asked, polled.now);
-        self.inbox = None;
+        self.speed.note_round_trip((now - asked.at).saturating_sub(polled.server_time), now);
+        self.receive(&asked, polled);
+        Ok(())
+    }
+
+    fn receive(&mut self, asked: &Asked, mut polled: Polled) {
+        let now = time::awake();
+        self.shared.clock.observe(asked.steady_ms, polled.now);
         // It lacks the messages of a channel that was added meanwhile.
         if self.subscribe(now) {
             return;
@@ -270,27 +361,44 @@ impl Driver {
         {
             poller.note_commit();
         }
+        self.update_pace(&asked.poll, &polled, now);
+        if self.applier.base != polled.head.mark || self.run != polled.run {
+            self.drop_turn();
+            self.applier = Applier::new(polled.head.mark);
+            self.machine_time = 0;
+        }
         self.reached = Some(polled.reached);
         self.head = polled.head;
+        self.has_no_waiters = polled.has_no_waiters;
         self.run = polled.run;
         self.polled_at = time::wall_ms();
+        let has_work = self.outbox.backlog().is_some() || self.pace.neglected.is_some();
+        let keeps_turn = polled.head.applier == self.pace.client || has_work;
+        match polled.inbox.filter(|_| keeps_turn && polled.reached == polled.head.mark) {
+            Some(inbox) => self.take_inbox(asked, inbox),
+            None => self.drop_turn(),
+        }
+    }
+
+    fn update_pace(&mut self, poll: &Poll, polled: &Polled, now: Instant) {
         let pace = &mut self.pace;
         pace.polled = now;
         pace.reached = polled.reached.number;
-        pace.must_poll = polled.reached != polled.head.mark;
-        pace.was_vacant = polled.head.applier == NOBODY || polled.head.age >= VACANT;
+        pace.must_poll = polled.reached != polled.head.mark || poll.interest < self.interest;
+        pace.can_wait = polled.can_wait;
+        pace.is_backlogged = polled.is_backlogged;
+        if polled.is_busy {
+            pace.busy = Some(now);
+        }
+        if poll.mode == PollMode::Short {
+            pace.server_time = polled.server_time;
+        }
+        pace.was_vacant =
+            polled.head.applier == NOBODY || (polled.head.age >= VACANT && !pace.was_busy_lately(now));
         // The delay of an event begins when its request is applied, which has to be before a test moves the clock.
         let minds_requests = self.listening.is_some() || self.poller.is_some();
         let may_step_in = minds_requests && self.last_refusal.is_none_or(|at| now >= at + REMEMBERED);
         pace.neglected = (polled.has_requests && may_step_in).then(|| pace.neglected.unwrap_or(now));
-        let has_work = self.outbox.open_since().is_some() || pace.neglected.is_some();
-        let keeps_turn = polled.head.applier == pace.client || has_work;
-        self.inbox = polled.inbox.filter(|_| keeps_turn && !pace.must_poll);
-        if self.inbox.is_some() {
-            pace.neglected = None;
-        } else if self.cached != polled.head.mark {
-            self.cache = Cache::default();
-        }
     }
 
     /// Hands over the notices of messages, and then their answers. Returns whether all could be read.
@@ -331,110 +439,6 @@ impl Driver {
                 self.shared.subscriber.forked();
                 true
             }
-        }
-    }
-
-    /// Applies the inbox and its own batches, and commits.
-    async fn apply(&mut self) -> Result<()> {
-        let inbox = self.inbox.take().unwrap_or_default();
-        let received: Vec<_> = inbox.batches.iter().filter_map(|(_, bytes)| batch::decode(bytes)).collect();
-        let foreign: Vec<Batch<'_>> =
-            received.iter().map(|batch| (batch.header, batch.commands.as_deref())).collect();
-        let Some((mut turn, at)) = self.run_turn(&inbox, &foreign).await? else {
-            self.lose_race();
-            return Ok(());
-        };
-        // If the answer to the commit is lost, so are these. The callers then repeat their commands, as on any engine.
-        let own = turn.outcomes.remove(&self.pace.client).unwrap_or_default();
-        let better = foreign
-            .iter()
-            .map(|(header, _)| header)
-            .find(|header| header.fitness.is_better_than(self.fitness()));
-        let commit = Commit {
-            after: self.head.mark,
-            token: Mark::new_token(self.run),
-            applier: better.map_or(self.pace.client, |better| better.id.client),
-            at,
-            batches: inbox.batches.iter().map(|(number, _)| *number).collect(),
-            cursor: inbox.cursor.clone(),
-            ..turn.changes(&self.cache)
-        };
-        let asked = time::steady_ms();
-        let stored = self.shared.server.commit(&commit, &self.request(Some(commit.mark()), None)).await;
-        let Some(polled) = stored.inspect_err(|error| self.note_failed_commit(error))? else {
-            self.lose_race();
-            return Ok(());
-        };
-        self.finish(&commit, &turn, !inbox.requests.is_empty());
-        self.settle(own);
-        self.receive(asked, polled);
-        Ok(())
-    }
-
-    fn note_failed_commit(&mut self, error: &Error) {
-        if error.maybe_applied() {
-            self.outbox.mark_sent();
-        }
-    }
-
-    /// Runs the machine until it has all rows, and returns its time too. Returns `None` if another client has committed meanwhile.
-    async fn run_turn(&mut self, inbox: &Inbox, foreign: &[Batch<'_>]) -> Result<Option<(Applied, u64)>> {
-        if self.cached != self.head.mark {
-            self.cache = Cache::default();
-            self.cached = self.head.mark;
-        }
-        let batches: Vec<_> = foreign.iter().copied().chain(self.outbox.batches(self.fitness())).collect();
-        loop {
-            let clock = self.shared.clock.now();
-            let now = if self.head.at.saturating_sub(clock) < MAX_CLOCK_ROLLBACK_MS {
-                clock.max(self.head.at)
-            } else {
-                clock
-            };
-            let needs = match turn::run(&self.cache, Moment { now, run: self.run }, inbox, &batches) {
-                Ok(turn) => return Ok(Some((turn, now))),
-                Err(needs) => needs,
-            };
-            let fetched = self.shared.server.fetch(&needs, Purpose::Turn).await?;
-            if fetched.head != self.head.mark {
-                return Ok(None);
-            }
-            needs.iter().zip(fetched.parts).for_each(|(need, part)| self.cache.fill(need, part));
-        }
-    }
-
-    /// Takes in a commit that is stored.
-    fn finish(&mut self, commit: &Commit, turn: &Applied, had_requests: bool) {
-        turn.update(&mut self.cache);
-        self.cache.tick(CACHE);
-        self.cached = commit.mark();
-        self.reached = Some(commit.mark());
-        let now = time::awake();
-        self.pace.committed = now;
-        self.pace.active = now;
-        self.pace.requested = if had_requests { now } else { self.pace.requested };
-        self.pace.races_lost = 0;
-        self.pace.must_apply = false;
-        self.shared.subscriber.notify(&turn.notices);
-    }
-
-    fn lose_race(&mut self) {
-        self.pace.races_lost += 1;
-        self.pace.must_poll = true;
-    }
-
-    /// Leaves the turn vacant, so that nobody waits for this client.
-    async fn resign(&mut self) {
-        self.outbox.abandon(&Error::closed("the client is closed; open a new one"));
-        if self.head.applier == self.pace.client && self.failures == 0 && !self.shared.bell.rings().is_cut {
-            let commit = Commit {
-                after: self.head.mark,
-                token: Mark::new_token(self.run),
-                applier: NOBODY,
-                at: self.head.at,
-                ..Commit::default()
-            };
-            drop(self.shared.server.commit(&commit, &self.request(None, None)).await);
         }
     }
 }

@@ -7,20 +7,29 @@
 //! process can hold up the others for longer than their patience.
 //! Relies on: the server stores a commit only behind the one that it was made for. Safety needs no lock, election or clock.
 
+pub mod announcement;
+mod applier;
 mod backend;
 mod batch;
 mod bell;
 mod cache;
+mod changes;
 mod clock;
+mod deferrals;
+mod draft;
 mod driver;
+mod lane;
 #[cfg(any(test, feature = "testkit"))]
 pub mod model;
+mod offers;
 mod outbox;
 mod pace;
+mod queue;
 mod readahead;
 mod reader;
 pub mod server;
 mod shared;
+mod speed;
 mod turn;
 
 pub use backend::Remote;

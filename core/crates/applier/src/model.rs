@@ -10,7 +10,8 @@ use ponos_store::notice::Channel;
 use ponos_store::rows::{Key, Table};
 
 use crate::server::{
-    Commit, Continuity, Fetched, Head, Inbox, KEPT, NOBODY, Need, Part, Poll, Polled, Purpose, VACANT, Wanted,
+    Commit, Continuity, Fetched, Flags, Head, Inbox, KEPT, MAX_BUSY_TIME, NOBODY, Need, Part, Poll, Polled,
+    Purpose, Submitted, VACANT, Wanted,
 };
 
 /// The most batches and requests of one poll. They are few, so that tests fill a page.
@@ -29,12 +30,14 @@ struct Stored {
 pub struct Model {
     rows: BTreeMap<(Table, Key), Bytes>,
     commits: VecDeque<Stored>,
-    batches: BTreeMap<u64, Bytes>,
+    batches: BTreeMap<u64, Submitted>,
     requests: BTreeMap<u64, Request>,
     /// The last commit of each era, but for the head.
     eras: BTreeMap<u64, u64>,
     last_number: u64,
     run: u64,
+    /// The number of commits that it is storing.
+    pub commits_in_progress: usize,
     /// The requests that were refused, with the reasons.
     pub refused: Vec<(Request, String)>,
 }
@@ -49,6 +52,7 @@ impl Default for Model {
             eras: BTreeMap::new(),
             last_number: 0,
             run: 2,
+            commits_in_progress: 0,
             refused: Vec::new(),
         }
     }
@@ -68,7 +72,7 @@ impl Model {
     }
 
     /// See [`Server::submit`](crate::server::Server::submit).
-    pub fn submit(&mut self, batches: Vec<Bytes>) {
+    pub fn submit(&mut self, batches: Vec<Submitted>) {
         for batch in batches {
             self.last_number += 1;
             self.batches.insert(self.last_number, batch);
@@ -100,18 +104,11 @@ impl Model {
         let is_new =
             |commit: &&Stored| commit.head.mark.number > after.number && continuity != Continuity::Forked;
         let messages = self.commits.iter().filter(is_new).flat_map(|commit| &commit.messages);
-        let is_due = |patience| head.applier == NOBODY || head.age >= patience;
-        let inbox = (head.applier == poll.client || poll.patience.is_some_and(is_due)).then(|| Inbox {
-            batches: self.batches.iter().take(PAGE).map(|(number, batch)| (*number, batch.clone())).collect(),
-            requests: self
-                .requests
-                .iter()
-                .take(PAGE)
-                .map(|(number, request)| (*number, request.clone()))
-                .collect(),
-            behind: self.requests.values().skip(PAGE).map(Request::object_key).collect(),
-            cursor: None,
-        });
+        let is_busy = self.commits_in_progress > 0 && head.age < MAX_BUSY_TIME;
+        let is_due = |patience: Duration| {
+            head.applier == NOBODY || patience.is_zero() || (head.age >= patience && !is_busy)
+        };
+        let inbox = (head.applier == poll.client || poll.patience.is_some_and(is_due)).then(|| self.inbox());
         Polled {
             now,
             run: self.run,
@@ -120,8 +117,35 @@ impl Model {
             continuity,
             messages: messages.filter(|(channel, _)| poll.channels.contains(channel)).cloned().collect(),
             has_requests: !self.requests.is_empty() && is_due(Duration::from_millis(100)),
+            is_busy,
+            is_backlogged: self.batches.len() > PAGE,
+            can_wait: ![NOBODY, poll.client].contains(&head.applier) && head.age < VACANT,
+            has_no_waiters: false,
+            server_time: Duration::ZERO,
             inbox,
         }
+    }
+
+    fn inbox(&self) -> Inbox {
+        let mut inbox = Inbox::default();
+        for (place, (number, batch)) in self.batches.iter().enumerate() {
+            let flags = batch.flags.unwrap_or_default();
+            let overtakes = flags.has(Flags::FIRST) && inbox.batches.len() < 4 * PAGE;
+            if place < PAGE || overtakes || flags.has(Flags::HEARTBEATS) {
+                inbox.batches.push((*number, batch.clone()));
+            }
+        }
+        let mut counts = BTreeMap::new();
+        for (number, request) in &self.requests {
+            let count = counts.entry(request.object_key()).or_insert(0);
+            *count += 1;
+            if *count <= PAGE {
+                inbox.requests.push((*number, request.clone()));
+            } else if *count == PAGE + 1 {
+                inbox.behind.push(request.object_key());
+            }
+        }
+        inbox
     }
 
     /// See [`Server::commit`](crate::server::Server::commit). Returns whether it is stored.

@@ -20,6 +20,10 @@ const CHECK: Duration = ms(1_000);
 const CHECK_WAITING: Duration = ms(100);
 /// After this long without an answer, batches are submitted again: a server that crashes loses them.
 const RESUBMIT: Duration = ms(1_000);
+/// The same while the inbox has a backlog, which copies would only lengthen.
+const RESUBMIT_IN_BACKLOG: Duration = ms(3_000);
+/// The most patience that a slow server adds.
+const MAX_EXTRA_PATIENCE: Duration = ms(1_000);
 /// A poll of this age says nothing about the server's clock and turn.
 const STALE: Duration = ms(10_000);
 
@@ -28,6 +32,7 @@ const STALE: Duration = ms(10_000);
 pub(crate) enum Step {
     /// With the patience of [`Poll`](crate::server::Poll).
     Poll(Option<Duration>),
+    LongPoll(Option<Duration>),
     Submit,
     /// Submits all open batches again.
     Resubmit,
@@ -43,10 +48,21 @@ pub(crate) struct Pace {
     pub(crate) rank: Rank,
     /// The number of the last commit that it has read.
     pub(crate) reached: u64,
-    /// Whether it may make the next commit, and then whether it has read anything in the inbox.
+    /// Whether it may make the next commit, and then whether its applier has work for now.
     pub(crate) inbox: Option<bool>,
+    /// When its applier has to commit a draft that it holds back.
+    pub(crate) held_until: Option<Instant>,
     /// Whether the turn was vacant at its last poll.
     pub(crate) was_vacant: bool,
+    /// See [`Polled`](crate::server::Polled) for these two.
+    pub(crate) can_wait: bool,
+    pub(crate) is_backlogged: bool,
+    /// When it last saw the server work for the applier.
+    pub(crate) busy: Option<Instant>,
+    /// The time that the server has spent on its last short poll.
+    pub(crate) server_time: Duration,
+    /// When a [deferred poll](crate::deferrals) is due.
+    pub(crate) deferred: Option<Instant>,
     /// Whether it has to poll before all else.
     pub(crate) must_poll: bool,
     /// Whether the applier cannot read its batches.
@@ -69,6 +85,10 @@ pub(crate) struct Pace {
 pub(crate) struct Backlog {
     pub(crate) since: Instant,
     pub(crate) has_unsubmitted: bool,
+    /// Whether its own applier lacks one.
+    pub(crate) has_unlent: bool,
+    /// Whether an answer will come without a notification.
+    pub(crate) is_polled: bool,
 }
 
 impl Pace {
@@ -78,7 +98,13 @@ impl Pace {
             rank: Rank::Caller,
             reached: 0,
             inbox: None,
+            held_until: None,
             was_vacant: false,
+            can_wait: false,
+            is_backlogged: false,
+            busy: None,
+            server_time: Duration::ZERO,
+            deferred: None,
             must_poll: true,
             must_apply: false,
             races_lost: 0,
@@ -97,45 +123,64 @@ impl Pace {
 
     pub(crate) fn next(&self, now: Instant, rings: Rings, backlog: Option<Backlog>) -> Step {
         let waits_since = backlog.map(|backlog| backlog.since).into_iter().chain(self.neglected).min();
-        let patience = waits_since.map(|since| self.patience(now - since));
+        let patience = waits_since.and_then(|since| self.patience(since, now));
         let poll_at = |at: Instant| if at <= now { Step::Poll(patience) } else { Step::Wait(Some(at)) };
         let is_cut = rings.is_cut && (self.rank > Rank::Caller || waits_since.is_some());
         match (self.inbox, backlog) {
             _ if self.must_poll || is_cut => Step::Poll(patience),
-            (Some(true), _) | (Some(false), Some(_)) => Step::Apply,
+            (Some(true), _) => Step::Apply,
+            // Its own batch must not overtake a request that has come since the last poll.
+            (Some(false), Some(Backlog { has_unlent: true, .. })) => Step::Poll(patience),
+            // Notifications can follow each other so closely that it would only poll.
+            (None, Some(Backlog { has_unsubmitted: true, .. })) if !self.was_vacant && !self.must_apply => {
+                Step::Submit
+            }
             _ if rings.commit > self.reached => Step::Poll(patience),
-            (Some(false), None) if rings.has_batch => Step::Poll(patience),
-            (Some(false), None) => self.inbox_poll(rings).map_or(Step::Wait(None), poll_at),
+            (Some(false), _) if rings.has_batch => Step::Poll(patience),
+            (Some(false), _) => {
+                self.held_until.or_else(|| self.inbox_poll(rings)).map_or(Step::Wait(None), poll_at)
+            }
             (None, _) if waits_since.is_some() && (self.was_vacant || self.must_apply) => {
                 Step::Poll(patience)
             }
-            (None, Some(Backlog { has_unsubmitted: true, .. })) => Step::Submit,
             (None, Some(backlog)) if now >= self.resubmit_at(backlog.since) => Step::Resubmit,
-            (None, _) => self.message_poll(rings, waits_since).map_or(Step::Wait(None), poll_at),
+            (None, Some(Backlog { is_polled: true, .. })) if self.can_wait => Step::LongPoll(patience),
+            (None, _) => {
+                let is_notified = rings.works && backlog.is_none_or(|backlog| !backlog.is_polled);
+                let next = self.message_poll(is_notified, waits_since).into_iter().chain(self.deferred).min();
+                next.map_or(Step::Wait(None), poll_at)
+            }
         }
     }
 
-    /// For how long the applier must have committed nothing, for a client to take the turn that has waited this long.
-    fn patience(&self, waited: Duration) -> Duration {
+    /// For how long the applier must have committed nothing, for a client to take the turn that waits since then.
+    pub(crate) fn patience(&self, since: Instant, now: Instant) -> Option<Duration> {
         let own = self.own_patience();
         if self.must_apply {
-            Duration::ZERO
-        } else if waited >= own {
-            own
+            Some(Duration::ZERO)
+        } else if self.was_busy_lately(now) && !self.was_vacant {
+            None
         } else {
-            VACANT
+            Some(if now >= since + own { own.min(VACANT) } else { VACANT })
         }
+    }
+
+    /// The age of a commit counts from its start, so a slow one looks old as soon as it is stored.
+    pub(crate) fn was_busy_lately(&self, now: Instant) -> bool {
+        self.busy.is_some_and(|busy| now < busy + self.own_patience())
     }
 
     /// Each client has its own, so that the first to step in spares the others the race.
     fn own_patience(&self) -> Duration {
         let usual = if self.rank == Rank::Worker { PATIENCE } else { PATIENCE * 3 / 2 };
-        (usual + ms(self.client % 64)) * (1 << self.races_lost.min(2))
+        let for_slow_server = (self.server_time * 4).min(MAX_EXTRA_PATIENCE);
+        (usual + ms(self.client % 64)) * (1 << self.races_lost.min(2)) + for_slow_server
     }
 
     /// The pause doubles.
     fn resubmit_at(&self, since: Instant) -> Instant {
-        self.submitted + self.submitted.saturating_duration_since(since).max(RESUBMIT)
+        let least = if self.is_backlogged { RESUBMIT_IN_BACKLOG } else { RESUBMIT };
+        self.submitted + self.submitted.saturating_duration_since(since).max(least)
     }
 
     /// When an applier with nothing to do polls. Users' transactions ring no bell.
@@ -150,17 +195,17 @@ impl Pace {
     }
 
     /// When any other client does.
-    fn message_poll(&self, rings: Rings, waits_since: Option<Instant>) -> Option<Instant> {
+    fn message_poll(&self, is_notified: bool, waits_since: Option<Instant>) -> Option<Instant> {
         let idle = |since| self.polled.saturating_duration_since(since);
         let pause = match waits_since {
-            Some(since) if rings.works => {
+            Some(since) if is_notified => {
                 let impatient = since + self.own_patience();
                 let check = self.polled + CHECK_WAITING;
                 return Some(if impatient > self.polled { impatient.min(check) } else { check });
             }
             Some(since) => (idle(since) / 4).clamp(ms(2), ms(50)),
             None if self.rank == Rank::Caller => return None,
-            None if rings.works => CHECK,
+            None if is_notified => CHECK,
             None => (idle(self.active) / 10).clamp(ms(5), ms(100)),
         };
         Some(self.polled + pause)

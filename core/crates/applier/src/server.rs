@@ -1,4 +1,4 @@
-//! The contract of a server. Each call is one round trip and one transaction, and leaves nothing on its connection.
+//! The contract of a server. Each call is one round trip and one transaction. No guarantee rests on the state of a connection.
 
 use std::time::Duration;
 
@@ -11,29 +11,40 @@ use ponos_store::machine::requests::Request;
 use ponos_store::notice::Channel;
 use ponos_store::rows::{Key, Table};
 
+use crate::announcement::Announcement;
+
 /// After this long without a commit, the turn is vacant: a client with work takes it at once.
 pub const VACANT: Duration = Duration::from_secs(2);
 
 /// The least time for which a server keeps the messages of a commit.
 pub const KEPT: Duration = Duration::from_secs(10);
 
+/// For how long after the last commit a server that works for the applier keeps others from stepping in.
+pub const MAX_BUSY_TIME: Duration = Duration::from_secs(3);
+
+/// About the longest time that a [long poll](PollMode::Long) waits.
+pub const LONG_POLL_TIME: Duration = Duration::from_millis(50);
+
 /// The applier of a commit after which the turn is vacant.
 pub const NOBODY: u64 = 0;
 
 /// A server. It connects again by itself, and a call that hangs fails after a while.
 pub trait Server: Send + Sync {
-    /// Adds batches to the inbox in their order, and rings the [bell](crate::Bell) of the applier. It need not flush them.
-    fn submit(&self, batches: Vec<Bytes>) -> Reply<'_, ()>;
+    /// Adds batches to the inbox in their order. It need not flush them. If it `wakes`, it rings the [bell](crate::Bell) of an idle applier.
+    fn submit(&self, batches: Vec<Submitted>, wakes: bool) -> Reply<'_, ()>;
 
     /// Reads what has happened since a commit, at one moment.
     fn poll<'a>(&'a self, poll: &'a Poll) -> Reply<'a, Polled>;
 
     /// Stores and flushes a commit, rings the bells of its channels, and polls. Returns `None` if the last commit is not the one that
-    /// it was made for. After an error the commit may be stored.
+    /// it was made for, or one of its [recipients](Commit::recipients) is gone. After an error the commit may be stored.
     fn commit<'a>(&'a self, commit: &'a Commit, then: &'a Poll) -> Reply<'a, Option<Polled>>;
 
     /// Reads rows, at one moment.
     fn fetch<'a>(&'a self, needs: &'a [Need], purpose: Purpose) -> Reply<'a, Fetched>;
+
+    /// Whether it can read while a commit is under way.
+    fn can_overlap(&self) -> bool;
 
     /// See [`Backend::write_position`](ponos_store::backend::Backend::write_position).
     fn write_position(&self) -> Reply<'_, u64> {
@@ -53,6 +64,40 @@ pub trait Server: Send + Sync {
     /// Why calls make no progress, if it knows.
     fn outage(&self) -> Option<Error> {
         None
+    }
+}
+
+/// A batch in the inbox.
+#[derive(Clone, Debug)]
+pub struct Submitted {
+    /// Its header and its commands.
+    pub data: Bytes,
+    /// Absent if its client or the schema is of release 0.3.0.
+    pub flags: Option<Flags>,
+}
+
+/// Facts about a batch that are not in its header, which all releases share.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Flags(pub u8);
+
+impl Flags {
+    /// It has only heartbeats, so it is in each page of the inbox.
+    pub const HEARTBEATS: Self = Self(1);
+    /// Its session has no earlier open batch, so it may overtake others.
+    pub const FIRST: Self = Self(2);
+    /// Its client polls for the answer, and needs no notification.
+    pub const POLLED: Self = Self(4);
+    /// Its client can be a [recipient](Commit::recipients).
+    pub const TAKES_PUSHES: Self = Self(8);
+
+    /// Whether a flag is set.
+    #[must_use]
+    pub const fn has(self, flag: Self) -> bool {
+        self.0 & flag.0 != 0
+    }
+
+    pub(crate) const fn with(self, flag: Self, is_set: bool) -> Self {
+        if is_set { Self(self.0 | flag.0) } else { self }
     }
 }
 
@@ -90,6 +135,32 @@ pub struct Poll {
     pub channels: Vec<Channel>,
     /// It gets the inbox if it is the applier, or if there was no commit for this long.
     pub patience: Option<Duration>,
+    /// The notifications that it needs from now on.
+    pub interest: Interest,
+    /// When the server reads.
+    pub mode: PollMode,
+}
+
+/// The notifications that a client needs. Each level includes the lower ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Interest {
+    /// None: it only makes calls.
+    Nothing,
+    /// Those of maps, streams and workers.
+    Notices,
+    /// Also the ends of tasks.
+    Results,
+}
+
+/// When a poll reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PollMode {
+    /// At once.
+    Short,
+    /// When there is a message for the client, or after [`LONG_POLL_TIME`]. See [`Polled::can_wait`].
+    Long,
+    /// At once, while a commit of this client is under way.
+    Overlapped,
 }
 
 /// The relation of the commits that were read to those that the client had.
@@ -120,6 +191,16 @@ pub struct Polled {
     pub messages: Vec<(Channel, Bytes)>,
     /// Whether requests wait, although there was no commit lately.
     pub has_requests: bool,
+    /// Whether the server is storing a commit or fetching rows for the applier, within [`MAX_BUSY_TIME`].
+    pub is_busy: bool,
+    /// Whether the last commit has left batches in the inbox.
+    pub is_backlogged: bool,
+    /// Whether a long poll would wait for the next commit. Otherwise it is a short one.
+    pub can_wait: bool,
+    /// Whether it is sure that no other client waits for the end of a task.
+    pub has_no_waiters: bool,
+    /// The time that the server has spent on this poll.
+    pub server_time: Duration,
     /// The front of the inbox, if the client may apply it.
     pub inbox: Option<Inbox>,
 }
@@ -137,23 +218,17 @@ pub struct Head {
     pub age: Duration,
 }
 
-/// Some batches and requests, oldest first, each with the number of its row.
+/// Some batches and requests, each with the number of its row. Those of one session or object are in order.
 #[derive(Clone, Debug, Default)]
 pub struct Inbox {
     /// Those of clients.
-    pub batches: Vec<(u64, Bytes)>,
+    pub batches: Vec<(u64, Submitted)>,
     /// Those of users' transactions.
     pub requests: Vec<(u64, Request)>,
     /// The keys of the objects that have more requests than these.
     pub behind: Vec<Bytes>,
     /// Where the server goes on reading, once all of these are taken. Only it understands this.
     pub cursor: Option<String>,
-}
-
-impl Inbox {
-    pub(crate) const fn is_empty(&self) -> bool {
-        self.batches.is_empty() && self.requests.is_empty()
-    }
 }
 
 /// See [`Server::commit`].
@@ -163,7 +238,7 @@ pub struct Commit {
     pub after: Mark,
     /// Its own token.
     pub token: u64,
-    /// See [`Head::applier`]. With [`NOBODY`], all bells are rung.
+    /// See [`Head::applier`].
     pub applier: u64,
     /// See [`Head::at`].
     pub at: u64,
@@ -179,6 +254,12 @@ pub struct Commit {
     pub requests: Vec<(u64, Option<String>)>,
     /// See [`Inbox::cursor`]; absent to keep the last one.
     pub cursor: Option<String>,
+    /// The first batch before that cursor which stays in the inbox.
+    pub first_left_batch: Option<u64>,
+    /// The clients whose idle workers get tasks without having asked. Each has to be connected.
+    pub recipients: Vec<u64>,
+    /// The bells to ring.
+    pub announcement: Announcement,
 }
 
 impl Commit {
@@ -225,6 +306,8 @@ pub enum Wanted {
 pub enum Purpose {
     /// The applier. It does not wait behind queries.
     Turn,
+    /// The applier, while its commit is under way.
+    Overlap,
     /// A query. It learns of requests if the turn is vacant.
     Query,
     /// A client that wants to know of all requests.

@@ -9,7 +9,7 @@ use ponos_store::backend::Subscriber;
 
 use crate::bell::Bell;
 use crate::clock::Clock;
-use crate::outbox::Job;
+use crate::lane::Job;
 use crate::server::Server;
 
 pub(crate) struct Shared {

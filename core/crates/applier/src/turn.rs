@@ -1,60 +1,65 @@
-//! One turn of the applier: the machine runs on the cache, and gives a commit or the rows that it lacks.
+//! One run of the machine on the cache: a batch, a page of requests, or the sync of an idle worker.
 //!
 //! A run with a miss is thrown away. It still goes on to its end, so that all misses that do not depend on each other are fetched together.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use ponos_model::error::{Error, Result};
-use ponos_store::machine::requests;
-use ponos_store::machine::{self, Command, catalog, sessions};
-use ponos_store::notice::{Channel, Notice};
+use ponos_pool_model::pool::WorkerId;
+use ponos_pool_model::pool::command::{self as pool, Ending, Pushed, Reply, Sync, Synced};
+use ponos_store::machine::requests::{self, Request};
+use ponos_store::machine::{self, Answer, Command, catalog, sessions};
+use ponos_store::notice::{Event, Notice};
 use ponos_store::object::Object;
 use ponos_store::rows::{Buffer, Range, Snapshot, Table, Visitor};
 use ponos_store::transaction::Moment;
 
-use crate::batch::{self, Failure, Header, Outcome, Outcomes};
+use crate::batch::{Batch, Failure, Outcome};
 use crate::cache::{Cache, Miss};
-use crate::readahead::{self, Misses};
-use crate::server::{Commit, Inbox, Need};
+use crate::offers::{Offer, Offers, Worker, may_push};
+use crate::readahead::{MAX_MISSES, Misses, Reach};
+use crate::server::Flags;
 
-/// The most misses of one fetch.
-const MISSES: usize = 1_000;
-
-/// As many as one sweep of a pool deletes, so that retention keeps up.
-pub(crate) const TASKS_PER_SYNC: usize = 64;
-
-/// A batch to apply. It has no commands if this release cannot read them.
-pub(crate) type Batch<'a> = (Header, Option<&'a [Command]>);
+pub(crate) const TASKS_PER_SYNC: usize = 512;
+/// A worker of release 0.3.0 recovers and sweeps no more than this at once.
+const TASKS_PER_OLD_SYNC: usize = 64;
+/// When the syncs of one batch have claimed this much, its other ones are turned back.
+const MAX_CLAIMED_BYTES: usize = 2 << 20;
 
 /// The result of a run without a miss.
 #[derive(Default)]
 pub(crate) struct Applied {
-    writes: Buffer,
+    pub(crate) writes: Buffer,
     /// The numbers of the tables that it has made.
-    new_tables: std::ops::Range<u64>,
+    pub(crate) new_tables: std::ops::Range<u64>,
     pub(crate) notices: Vec<Notice>,
-    /// By client.
-    pub(crate) outcomes: BTreeMap<u64, Outcomes>,
-    /// See [`Commit::requests`].
-    pub(crate) requests: Vec<(u64, Option<String>)>,
+    /// The workers that have synced, with their new offers.
+    pub(crate) offers: Vec<(Worker, Option<Offer>)>,
+    pub(crate) claimed_tasks: usize,
+    pub(crate) claimed_bytes: usize,
+    /// The number of its commands that only sweep, or report successes of a worker with nothing more to do.
+    pub(crate) unhurried_commands: usize,
 }
 
 /// The cache as a snapshot that notes its misses.
 struct Cached<'a> {
     cache: &'a Cache,
     misses: RefCell<Misses>,
-    /// The tables from this one on are empty. Without this, each new object of a turn would take a fetch of its own.
+    /// The tables from this one on are empty. Without this, each new object of a run would take a fetch of its own.
     unused: Table,
+    /// That of a missed row.
+    reach: Reach,
+    tasks_per_sync: usize,
 }
 
 impl Cached<'_> {
-    fn note(&self, table: Table, Miss(key): Miss, expected: usize) -> Error {
+    fn note(&self, table: Table, Miss(key): Miss, reach: Reach) -> Error {
         let mut misses = self.misses.borrow_mut();
-        if misses.len() < MISSES {
-            misses.insert((table, key), expected);
+        if misses.len() < MAX_MISSES {
+            misses.insert((table, key), reach);
         }
         Error::internal("the row is not cached")
     }
@@ -65,7 +70,7 @@ impl Snapshot for Cached<'_> {
         if table >= self.unused {
             return Ok(None);
         }
-        self.cache.get(table, key).map_err(|miss| self.note(table, miss, 0))
+        self.cache.get(table, key).map_err(|miss| self.note(table, miss, self.reach))
     }
 
     fn scan(&self, table: Table, range: Range<'_>, visit: Visitor<'_>) -> Result<()> {
@@ -73,115 +78,160 @@ impl Snapshot for Cached<'_> {
         if table >= self.unused {
             return Ok(());
         }
-        self.cache.scan(table, range, visit).map_err(|miss| self.note(table, miss, range.expected))
+        self.cache
+            .scan(table, range, visit)
+            .map_err(|miss| self.note(table, miss, Reach::Rows(range.expected)))
     }
 
     fn tasks_per_sync(&self) -> usize {
-        TASKS_PER_SYNC
+        self.tasks_per_sync
     }
 }
 
-/// Applies requests and then batches, or returns what has to be fetched first.
-pub(crate) fn run(
-    cache: &Cache,
+pub(crate) struct Run<'a> {
+    base: Cached<'a>,
     moment: Moment,
-    inbox: &Inbox,
-    batches: &[Batch<'_>],
-) -> Result<Applied, Vec<Need>> {
-    let mut base = Cached { cache, misses: RefCell::default(), unused: Table(u64::MAX) };
-    base.unused = catalog::first_unused(&base).unwrap_or(base.unused);
-    let mut turn = Applied::default();
-    for (number, request) in &inbox.requests {
-        let applied =
-            without_panic(|| requests::apply(Some(&base), &mut turn.writes, moment, *number, request));
-        let refusal = applied.map(|notices| turn.notices.extend(notices)).err();
-        turn.requests.push((*number, refusal.map(|error| error.message().to_owned())));
-    }
-    for (header, commands) in batches {
-        let outcome = commands
-            .map_or(Outcome::Unknown, |commands| turn.apply(&base, moment, header, commands, &inbox.behind));
-        turn.outcomes.entry(header.id.client).or_default().push((header.id, outcome));
-    }
-    // The buffer has the counter only if a table was made.
-    turn.new_tables = base.unused.0..catalog::first_unused(&turn.writes).map_or(0, |table| table.0);
-    let misses = base.misses.into_inner();
-    if misses.is_empty() { Ok(turn) } else { Err(readahead::needs(cache, &misses)) }
+    applied: Applied,
 }
 
-impl Applied {
-    fn apply(
-        &mut self,
-        base: &Cached<'_>,
-        moment: Moment,
-        header: &Header,
-        commands: &[Command],
-        behind: &[Bytes],
-    ) -> Outcome {
-        // The only error is a miss, and then the turn is thrown away.
+impl<'a> Run<'a> {
+    pub(crate) fn new(cache: &'a Cache, moment: Moment) -> Self {
+        let mut base = Cached {
+            cache,
+            misses: RefCell::default(),
+            unused: Table(u64::MAX),
+            reach: Reach::Neighbours,
+            tasks_per_sync: TASKS_PER_SYNC,
+        };
+        base.unused = catalog::first_unused(&base).unwrap_or(base.unused);
+        Self { base, moment, applied: Applied::default() }
+    }
+
+    pub(crate) fn finish(mut self) -> Result<Applied, Misses> {
+        // The buffer has the counter only if a table was made.
+        self.applied.new_tables =
+            self.base.unused.0..catalog::first_unused(&self.applied.writes).map_or(0, |table| table.0);
+        let misses = self.base.misses.into_inner();
+        if misses.is_empty() { Ok(self.applied) } else { Err(misses) }
+    }
+
+    /// Applies a request. Returns the reason if it is refused.
+    pub(crate) fn request(&mut self, number: u64, request: &Request) -> Option<String> {
+        let applied = without_panic(|| {
+            requests::apply(Some(&self.base), &mut self.applied.writes, self.moment, number, request)
+        });
+        applied
+            .map(|notices| self.applied.notices.extend(notices))
+            .err()
+            .map(|error| error.message().to_owned())
+    }
+
+    pub(crate) fn batch(&mut self, batch: &Batch, behind: &[Bytes], offers: &Offers) -> Outcome {
+        let Batch { header, flags, commands: Some(commands) } = batch else { return Outcome::Unknown };
+        // The only error is a miss, and then the run is thrown away.
         if let Ok(Some(rejection)) =
-            sessions::admit(base, &mut self.writes, moment, header.id, header.answered)
-            && base.misses.borrow().is_empty()
+            sessions::admit(&self.base, &mut self.applied.writes, self.moment, header.id, header.answered)
+            && self.base.misses.borrow().is_empty()
         {
             return Outcome::Rejected(rejection);
+        }
+        if flags.is_none() {
+            self.base.tasks_per_sync = TASKS_PER_OLD_SYNC;
         }
         let answers = commands.iter().map(|command| {
             let is_behind = |object: &Object| behind.iter().any(|key| key == object.key());
             if !behind.is_empty() && command.follows_requests_to().iter().any(is_behind) {
                 return Err(Failure::Behind);
             }
-            let (answer, notices) =
-                without_panic(|| machine::apply(Some(base), &mut self.writes, moment, command))?;
-            self.notices.extend(notices);
-            Ok(answer)
+            self.command_of(batch, command, offers)
         });
         Outcome::Applied(answers.collect())
     }
 
-    /// Brings the cache up to its commit.
-    pub(crate) fn update(&self, cache: &mut Cache) {
-        self.new_tables.clone().for_each(|table| cache.add_empty(Table(table)));
-        let mut dropped = Vec::new();
-        for (table, key, value) in self.writes.writes() {
-            if value.is_none() {
-                dropped.extend(catalog::tables_dropped_with(table, key, || {
-                    cache.get(table, key).ok().flatten()
-                }));
-            }
-            // A value may be a slice of a whole batch, which it must not keep in memory.
-            cache.set(table, key, value.map(|value| Bytes::copy_from_slice(value)));
+    fn command_of(&mut self, batch: &Batch, command: &Command, offers: &Offers) -> Result<Answer, Failure> {
+        let Command::Pool(pool, of_pool) = command else { return Ok(self.apply(command)?) };
+        let pool::Command::Sync(sync) = &**of_pool else {
+            self.applied.unhurried_commands += usize::from(matches!(**of_pool, pool::Command::Sweep(_)));
+            return Ok(self.apply(command)?);
+        };
+        if self.applied.claimed_bytes >= MAX_CLAIMED_BYTES {
+            return Err(Failure::Behind);
         }
-        for table in dropped {
-            cache.forget_if_empty(table);
+        let worker = (sync.worker, pool.clone());
+        if let Some(crossed) = offers.get(&worker).and_then(|offer| offer.behind_pushes(sync)) {
+            return Ok(match self.sync_for(pool, &crossed)? {
+                Reply::Synced(synced) => {
+                    self.push(pool, crossed, synced);
+                    Reply::Done(()).into()
+                }
+                refusal => refusal.into(),
+            });
         }
+        let reply = self.sync(pool, sync, command)?;
+        if let Reply::Synced(synced) = &reply {
+            let offer = Offer::after(batch.header.id.client, sync, synced, Vec::new());
+            self.applied.offers.push((worker, offer.filter(|_| batch.has(Flags::TAKES_PUSHES))));
+        }
+        Ok(reply.into())
     }
 
-    /// The rows and the messages of its commit.
-    pub(crate) fn changes(&mut self, cache: &Cache) -> Commit {
-        let mut commit = Commit { requests: std::mem::take(&mut self.requests), ..Commit::default() };
-        for (table, key, value) in self.writes.writes() {
-            let before =
-                if self.new_tables.contains(&table.0) { Some(None) } else { cache.get(table, key).ok() };
-            if before.as_ref().is_some_and(|before| before.as_ref() == value) {
-                continue;
-            }
-            if before != Some(None) {
-                commit.deleted.push((table, key.into()));
-            }
-            commit.inserted.extend(value.map(|value| (table, key.into(), value.clone())));
+    /// Syncs for an idle worker. Returns `None` if it has to be woken instead.
+    pub(crate) fn take_offer(mut self, pool: &Object, offer: &Offer) -> Option<Applied> {
+        match self.sync_for(pool, offer).ok()? {
+            Reply::Synced(synced) if may_push(&synced) => self.push(pool, offer.clone(), synced),
+            _ => return None,
         }
-        let mut messages: BTreeMap<Channel, Vec<u8>> = BTreeMap::new();
-        for notice in &self.notices {
-            notice
-                .channel()
-                .into_iter()
-                .for_each(|channel| notice.write(messages.entry(channel).or_default()));
-        }
-        for (client, outcomes) in &self.outcomes {
-            messages.insert(Channel(*client), batch::append(Vec::new(), outcomes));
-        }
-        commit.messages = messages.into_iter().map(|(channel, message)| (channel, message.into())).collect();
-        commit
+        self.finish().ok()
     }
+
+    fn push(&mut self, pool: &Object, Offer { client, next, mut pushes }: Offer, synced: Synced) {
+        pushes.push(synced.claimed.len() as u32);
+        self.applied.offers.push(((next.worker, pool.clone()), Offer::after(client, &next, &synced, pushes)));
+        let pushed = Pushed { worker: next.worker, number: next.number, room: next.room, synced };
+        self.applied
+            .notices
+            .push(Notice::Object(pool.clone(), Event::Pool(pool::Notice::Pushed(Box::new(pushed)))));
+    }
+
+    fn sync_for(&mut self, pool: &Object, offer: &Offer) -> Result<Reply> {
+        let command = Command::Pool(pool.clone(), Arc::new(pool::Command::Sync(offer.next.clone())));
+        self.sync(pool, &offer.next, &command)
+    }
+
+    fn sync(&mut self, pool: &Object, sync: &Sync, command: &Command) -> Result<Reply> {
+        let answer = self.apply(command);
+        if answer.is_err() && !self.base.misses.borrow().is_empty() {
+            self.prefetch(pool, sync.worker);
+        }
+        let reply = answer?.try_into()?;
+        if let Reply::Synced(synced) = &reply {
+            self.applied.claimed_tasks += synced.claimed.len();
+            self.applied.claimed_bytes += synced.claimed.iter().map(|task| task.body.len()).sum::<usize>();
+            self.applied.unhurried_commands += usize::from(is_unhurried(sync, synced));
+        }
+        Ok(reply)
+    }
+
+    /// Notes the rows that the next claims of a worker will miss.
+    pub(crate) fn prefetch(&mut self, pool: &Object, worker: WorkerId) {
+        self.base.reach = Reach::Row;
+        drop(without_panic(|| machine::pool::prefetch(&self.base, self.moment, pool, worker)));
+        self.base.reach = Reach::Neighbours;
+    }
+
+    fn apply(&mut self, command: &Command) -> Result<Answer> {
+        let (answer, notices) = without_panic(|| {
+            machine::apply(Some(&self.base), &mut self.applied.writes, self.moment, command)
+        })?;
+        self.applied.notices.extend(notices);
+        Ok(answer)
+    }
+}
+
+fn is_unhurried(sync: &Sync, synced: &Synced) -> bool {
+    let has_succeeded = !sync.ends.is_empty()
+        && sync.ends.iter().all(|end| matches!(end.ending, Ending::Done | Ending::Discard));
+    has_succeeded && sync.room > 0 && !synced.more && synced.claimed.is_empty() && synced.signals.is_empty()
 }
 
 /// A bug in one command must not end every applier that tries it.

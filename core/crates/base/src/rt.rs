@@ -1,12 +1,30 @@
 //! The only place that spawns: every task belongs to a [`Tasks`] group that can end and await it.
 #![allow(clippy::disallowed_methods, reason = "this is the place that the bans point to")]
 
+use std::cell::Cell;
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll};
 
 use tokio::sync::watch;
+
+thread_local! {
+    static IS_BLOCKING_CALLER: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Begins a call on a thread that has nothing else to do until the answer comes. An engine may use that thread for the work.
+pub fn as_blocking_caller<T>(begin: impl FnOnce() -> T) -> T {
+    IS_BLOCKING_CALLER.set(true);
+    let begun = begin();
+    IS_BLOCKING_CALLER.set(false);
+    begun
+}
+
+/// Whether this thread may block. That holds once for each call, so one with many steps can still be cancelled between them.
+pub fn take_blocking_permit() -> bool {
+    IS_BLOCKING_CALLER.take()
+}
 
 /// A group of tasks that ends together.
 #[derive(Debug)]

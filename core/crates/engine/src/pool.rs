@@ -92,6 +92,9 @@ pub trait PoolEngine: Send + Sync {
     /// Raises the heartbeat of a worker. Returns false if it is no member, or its heartbeat is as high already.
     fn renew(&self, worker: WorkerId, beat: u64) -> Reply<'_, bool>;
 
+    /// A worker has ended without leaving. The engine must not claim tasks for it any more.
+    fn withdraw(&self, _worker: WorkerId) {}
+
     /// Looks for lost parts on behalf of a member, and gives those of `members` a heartbeat that have none.
     fn mend<'a>(&'a self, _worker: WorkerId, _members: &'a [WorkerId]) -> Reply<'a, Lost> {
         Box::pin(std::future::ready(Ok(Lost::default())))

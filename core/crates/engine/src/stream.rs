@@ -16,12 +16,14 @@
 //!    generation before it takes new ones, and says by [`StreamEngine::lineage`] what is left of an older one.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use ponos_model::error::{Error, Result};
 use ponos_model::stream::group::{self, Answer, ConsumerId, Edit, Group};
 use ponos_model::stream::lineage::Lineage;
 use ponos_model::stream::log::{self, Publish, Retention};
 use ponos_model::stream::record::{Batch, EventId};
+use ponos_model::stream::rotation::Taken;
 use ponos_model::stream::settings::{Settings, Start};
 pub use ponos_store::calls::{StreamId, Tail};
 
@@ -45,6 +47,16 @@ pub trait StreamSink: Send + Sync {
     fn delayed(&self, due: u64);
     /// A group of this name has changed in a way that concerns all its consumers.
     fn group_changed(&self, group: &str);
+    /// One of several consumers has taken new events.
+    fn taken(&self, _taken: &Taken) {}
+    /// See [`Subscriber::group_delays`](ponos_store::backend::Subscriber::group_delays).
+    fn group_delays(&self, _last: u64) -> Option<Vec<(u64, Duration)>> {
+        None
+    }
+    /// See [`Subscriber::awaits_taken`](ponos_store::backend::Subscriber::awaits_taken).
+    fn awaits_taken(&self) -> bool {
+        false
+    }
     /// From now on something may be missed.
     fn lost(&self);
     /// Notifications come again; some may have been missed.

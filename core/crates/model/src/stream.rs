@@ -14,6 +14,7 @@ pub mod log;
 pub mod merge;
 pub mod ranges;
 pub mod record;
+pub mod rotation;
 pub mod settings;
 pub mod topic;
 pub mod why;

@@ -6,7 +6,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::try_join_all;
 use ponos_applier::server::{
-    Commit, Continuity, Fetched, Head, Inbox, Mark, Need, Part, Poll, Polled, Purpose, VACANT,
+    Commit, Continuity, Fetched, Flags, Head, Inbox, Mark, Need, Part, Poll, PollMode, Polled, Purpose,
+    Submitted, VACANT,
 };
 use ponos_base::time;
 use ponos_model::error::{Error, Result};
@@ -22,16 +23,22 @@ use crate::database::Database;
 use crate::keys::{self, Bounds};
 use crate::link::Lane;
 use crate::schema::{self, FORMAT};
+use crate::sessions::SessionMark;
 
 /// Later formats add numbers to the head of a poll.
 const HEAD_LENGTH_OF_FORMAT_1: usize = 11;
+const WRITE_COMMIT_PARAMETERS: usize = 20;
+/// A batch with flags begins with this byte. A batch without begins with the id of its client, which is not zero.
+const FLAGS_MARKER: u8 = 0;
 
 /// The statements for one schema.
 pub(crate) struct Calls {
     /// As of the last poll.
     pub(crate) clock_lead: AtomicU64,
     submit: String,
+    submit_of_format_1: String,
     poll: String,
+    long_poll: String,
     commit: String,
     commit_of_format_1: String,
     fetch: String,
@@ -72,6 +79,14 @@ fn key_columns<'a>(keys: impl Iterator<Item = &'a Key>) -> (Vec<&'a [u8]>, Vec<O
     keys.map(|key| keys::split(key)).unzip()
 }
 
+/// The cursor of a commit, set back to the first batch that it leaves. That is the second item of the cursor's array.
+fn cursor_of(commit: &Commit) -> Option<String> {
+    let Some(first_left) = commit.first_left_batch else { return commit.cursor.clone() };
+    let (front, rest) = commit.cursor.as_ref()?.split_once(',')?;
+    let (first_unread, back) = rest.split_once(',')?;
+    Some(format!("{front},{},{back}", first_left.min(first_unread.parse().unwrap_or(u64::MAX))))
+}
+
 impl Calls {
     pub(crate) fn new(schema: &str) -> Self {
         let call = |verb: &str, routine: &str, parameters: usize| {
@@ -81,18 +96,32 @@ impl Calls {
         let select = |function, parameters| call("SELECT * FROM", function, parameters);
         Self {
             clock_lead: AtomicU64::new(0),
-            submit: select("submit_batch", 1),
+            submit: call("CALL", "submit_batch_with_flags", 2),
+            submit_of_format_1: select("submit_batch", 1),
+            long_poll: select("long_poll", 5),
             poll: select("poll", 5),
-            commit: call("CALL", "store_commit", 21),
-            commit_of_format_1: select("write_commit", 20),
+            commit: call("CALL", "store_commit", 24),
+            commit_of_format_1: select("write_commit", WRITE_COMMIT_PARAMETERS),
             fetch: select("read_rows", 7),
             wait_for_replica: select("wait_for_replica", 0),
         }
     }
 
-    pub(crate) async fn submit(&self, database: &Database, batches: &[Bytes]) -> Result<()> {
-        let submit = async |batch: &Bytes| {
-            database.query(Lane::Turns, &self.submit, &[(&&batch[..], Type::BYTEA)]).await
+    pub(crate) async fn submit(
+        &self,
+        database: &Database,
+        format: i32,
+        batches: &[Submitted],
+        wakes: bool,
+    ) -> Result<()> {
+        let submit = async |Submitted { data, flags }: &Submitted| {
+            if format == 1 {
+                return database
+                    .query(Lane::Turns, &self.submit_of_format_1, &[(&&data[..], Type::BYTEA)])
+                    .await;
+            }
+            let flagged = [&[FLAGS_MARKER, flags.unwrap_or_default().0], &data[..]].concat();
+            database.query(Lane::Turns, &self.submit, &[(&flagged, Type::BYTEA), (&wakes, Type::BOOL)]).await
         };
         // An error of one says nothing about the others.
         let is_alone = batches.len() == 1;
@@ -114,7 +143,9 @@ impl Calls {
             (&signed(poll.channels.iter().map(|channel| channel.0)), Type::INT8_ARRAY),
             (&poll.patience.map(|patience| time::whole_ms(patience).cast_signed()), Type::INT8),
         ];
-        let rows = database.query(Lane::Turns, &self.poll, &parameters).await?;
+        let lane = if poll.mode == PollMode::Overlapped { Lane::Queries } else { Lane::Turns };
+        let statement = if poll.mode == PollMode::Long { &self.long_poll } else { &self.poll };
+        let rows = database.query(lane, statement, &parameters).await?;
         let head = rows.last().map(numbers).unwrap_or_default();
         if let Some(&[pid, clock_lead, ..]) = head.get(HEAD_LENGTH_OF_FORMAT_1..) {
             database.note_session(pid as i32);
@@ -124,8 +155,15 @@ impl Calls {
     }
 
     /// Stores a commit and announces it. Returns whether this call has stored it.
-    pub(crate) async fn commit(&self, database: &Database, format: i32, commit: &Commit) -> Result<bool> {
-        let announcement = announcement::write(commit);
+    pub(crate) async fn commit(
+        &self,
+        database: &Database,
+        format: i32,
+        commit: &Commit,
+        client: u64,
+    ) -> Result<bool> {
+        let announcement = announcement::write(commit.mark().number, &commit.announcement);
+        let recipients = signed(commit.recipients.iter().map(|client| SessionMark::of(*client).key()));
         let Commit { after, deleted, inserted, messages, requests, .. } = commit;
         let (old_keys, old_rests) = key_columns(deleted.iter().map(|(_, key)| key));
         let (new_keys, new_rests) = key_columns(inserted.iter().map(|(_, key, _)| key));
@@ -133,14 +171,14 @@ impl Calls {
         let values: Vec<_> = inserted.iter().map(|(.., value)| &value[..]).collect();
         let notices: Vec<_> = messages.iter().map(|(_, message)| &message[..]).collect();
         let reasons: Vec<_> = requests.iter().map(|(_, reason)| reason.as_deref().map(in_ascii)).collect();
-        let parameters: [(&(dyn ToSql + Sync), Type); 21] = [
+        let parameters: [(&(dyn ToSql + Sync), Type); 24] = [
             (&FORMAT, Type::INT4),
             (&after.number.cast_signed(), Type::INT8),
             (&after.token.cast_signed(), Type::INT8),
             (&commit.token.cast_signed(), Type::INT8),
             (&commit.applier.cast_signed(), Type::INT8),
             (&commit.at.cast_signed(), Type::INT8),
-            (&commit.cursor, Type::TEXT),
+            (&cursor_of(commit), Type::TEXT),
             (&signed(deleted.iter().map(|(table, _)| table.0)), Type::INT8_ARRAY),
             (&old_keys, Type::BYTEA_ARRAY),
             (&old_rests, Type::BYTEA_ARRAY),
@@ -155,17 +193,20 @@ impl Calls {
             (&signed(requests.iter().map(|(number, _)| *number)), Type::INT8_ARRAY),
             (&reasons, Type::TEXT_ARRAY),
             (&announcement, Type::TEXT),
+            (&commit.announcement.is_needed(), Type::BOOL),
+            (&recipients, Type::INT8_ARRAY),
+            (&(database.is_direct() && commit.applier == client), Type::BOOL),
         ];
         if format > 1 {
             return column(&first_row(database.query(Lane::Turns, &self.commit, &parameters).await?)?, 0);
         }
-        let (of_commit, of_notification) = parameters.split_at(parameters.len() - 1);
+        let of_commit = &parameters[..WRITE_COMMIT_PARAMETERS];
         let is_stored =
             column(&first_row(database.query(Lane::Turns, &self.commit_of_format_1, of_commit).await?)?, 0)?;
         if is_stored && announcement.is_some() {
             let notify = format!("SELECT pg_catalog.pg_notify('{}', $1)", schema::channel(&database.schema));
             // Without it, the others find the commit at their next poll.
-            drop(database.query(Lane::Turns, &notify, of_notification).await);
+            drop(database.query(Lane::Turns, &notify, &[(&announcement, Type::TEXT)]).await);
         }
         Ok(is_stored)
     }
@@ -183,6 +224,7 @@ impl Calls {
         let (rows, bytes): (Vec<_>, Vec<_>) = bounds.iter().map(|each| (each.rows, each.bytes)).unzip();
         let vacancy = match purpose {
             Purpose::Turn => None,
+            Purpose::Overlap => Some(i64::MAX),
             Purpose::Query => Some(time::whole_ms(VACANT).cast_signed()),
             Purpose::CatchUp => Some(0),
         };
@@ -202,11 +244,26 @@ impl Calls {
 
 fn read_polled(rows: &[Row]) -> Result<Polled> {
     let (last, rows) = rows.split_last().ok_or_else(unexpected)?;
-    let [now, run, number, token, applier, at, age, reached, reached_token, continuity, has_requests, ..] =
-        numbers(last)[..]
+    let head = numbers(last);
+    let [
+        now,
+        run,
+        number,
+        token,
+        applier,
+        at,
+        age,
+        reached,
+        reached_token,
+        continuity,
+        has_requests,
+        ref added @ ..,
+    ] = head[..]
     else {
         return Err(unexpected());
     };
+    let [_session, _clock_lead, is_busy, is_backlogged, can_wait, has_no_waiters, server_micros] =
+        added.first_chunk().copied().unwrap_or_default();
     let mut messages = Vec::new();
     let mut inbox = Inbox::default();
     for row in rows {
@@ -214,7 +271,10 @@ fn read_polled(rows: &[Row]) -> Result<Polled> {
         let data = || column(row, 3).map(Bytes::copy_from_slice);
         match column::<i8>(row, 0)?.cast_unsigned() {
             b'm' => messages.push((Channel(id()?), data()?)),
-            b'b' => inbox.batches.push((id()?, data()?)),
+            b'b' => {
+                let flags = numbers(row).get(1).map(|flags| Flags(*flags as u8));
+                inbox.batches.push((id()?, Submitted { data: data()?, flags }));
+            }
             b'r' => inbox
                 .requests
                 .push((id()?, Request { fields: schema::fields_of(column(row, 2)?), data: data()? })),
@@ -235,6 +295,11 @@ fn read_polled(rows: &[Row]) -> Result<Polled> {
         },
         messages,
         has_requests: has_requests == 1,
+        is_busy: is_busy == 1,
+        is_backlogged: is_backlogged == 1,
+        can_wait: can_wait == 1,
+        has_no_waiters: has_no_waiters == 1,
+        server_time: Duration::from_micros(server_micros),
         inbox: inbox.cursor.is_some().then_some(inbox),
     })
 }

@@ -34,7 +34,6 @@ struct Facts {
     unapplied: u64,
     /// The number of transactions that have begun since its oldest snapshot.
     snapshot_age: u64,
-    has_notifications: bool,
     /// The share of the server's queue of notifications that is in use.
     notification_queue: f64,
     is_read_only: bool,
@@ -60,7 +59,6 @@ impl Facts {
             refused: count("refused"),
             unapplied: count("unapplied"),
             snapshot_age: count("snapshot_age"),
-            has_notifications: database.has_notifications(),
             notification_queue: row.get("notification_queue"),
             is_read_only: row.get("is_read_only"),
             roles_with_excess: row.get("roles_with_excess"),
@@ -86,7 +84,7 @@ pub(crate) async fn findings(database: &Database, format: i32) -> Result<Vec<Fin
         ("persistence", persistence(&facts)),
         ("replicas", replicas(&facts)),
         ("vacuum", vacuum(&facts)),
-        ("notifications", notifications(&facts)),
+        ("notifications", notifications(&facts, database.can_listen().await)),
         ("isolation", isolation(&facts)),
         ("requests", requests(&facts)),
         ("rights", rights(&facts)),
@@ -147,7 +145,7 @@ fn vacuum(facts: &Facts) -> Judgement {
     (Severity::Warning, message, "end the oldest transaction in pg_stat_activity")
 }
 
-fn notifications(facts: &Facts) -> Judgement {
+fn notifications(facts: &Facts, can_listen: bool) -> Judgement {
     if facts.notification_queue >= FILLING_QUEUE {
         let message = format!(
             "the queue of notifications is {:.0} % full; from 50 % on, clients poll",
@@ -155,7 +153,7 @@ fn notifications(facts: &Facts) -> Judgement {
         );
         return (Severity::Warning, message, "end the session that listens and stays in a transaction");
     }
-    if facts.has_notifications {
+    if can_listen {
         return fine("notifications arrive");
     }
     (

@@ -1,7 +1,8 @@
 //! One connection, to a server or to a pooler.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicI32, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI32, AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::BytesMut;
@@ -14,11 +15,11 @@ use ponos_base::time::{self, Instant};
 use ponos_model::error::{Error, Result};
 use tokio::sync::{Notify, oneshot};
 use tokio_postgres::types::{IsNull, ToSql, Type, to_sql_checked};
-use tokio_postgres::{AsyncMessage, Client, Row};
+use tokio_postgres::{AsyncMessage, Client, Row, Statement};
 
-use crate::announcement;
 use crate::errors::{disconnected, of_driver};
 use crate::target::{Host, Messages, Target};
+use crate::{announcement, schema};
 
 /// The parameters of a statement.
 pub(crate) type Parameters<'a> = [(&'a (dyn ToSql + Sync), Type)];
@@ -39,6 +40,10 @@ struct State {
     cancelled_waits: AtomicU64,
     /// When the statement was sent that a pooler has yet to answer.
     sent: Mutex<Option<Instant>>,
+    /// The statements of a direct connection by their text; `None` until one is prepared.
+    prepared: Mutex<BTreeMap<String, Option<Statement>>>,
+    /// Whether its session has asked to be notified of the ends of tasks.
+    awaits_results: AtomicBool,
 }
 
 pub(crate) struct Connection {
@@ -99,11 +104,11 @@ impl Connection {
         Ok(Self { client: Arc::new(client), state, session: AtomicI32::new(0), turn: Arc::default(), tasks })
     }
 
-    /// Runs one unnamed statement, which takes one round trip and suits any pooler.
+    /// Runs one statement in one round trip. Through a pooler it is an unnamed one.
     pub(crate) async fn query(&self, sql: &str, parameters: &Parameters<'_>) -> Result<Vec<Row>> {
         let cancelled_waits = self.state.cancelled_waits.load(Ordering::SeqCst);
         let rows = if self.is_direct() {
-            self.client.query_typed(sql, parameters).await.map_err(of_driver)?
+            self.query_directly(sql, parameters).await.map_err(of_driver)?
         } else {
             self.query_in_turn(sql, parameters).await?
         };
@@ -111,6 +116,52 @@ impl Connection {
             return Err(retry::unconfirmed("the wait for the synchronous replica was cancelled"));
         }
         Ok(rows)
+    }
+
+    /// Only the few calls of the protocol have parameters. They are prepared behind their first use, so no statement overtakes another.
+    async fn query_directly(
+        &self,
+        sql: &str,
+        parameters: &Parameters<'_>,
+    ) -> Result<Vec<Row>, tokio_postgres::Error> {
+        let prepared = self.state.prepared.lock().get(sql).cloned();
+        if let Some(Some(statement)) = &prepared {
+            let values: Vec<_> = parameters.iter().map(|(value, _)| *value).collect();
+            return self.client.query(statement, &values).await;
+        }
+        let rows = self.client.query_typed(sql, parameters).await?;
+        if prepared.is_none() && !parameters.is_empty() {
+            self.prepare(sql.to_owned(), parameters.iter().map(|(_, of_type)| of_type.clone()).collect());
+        }
+        Ok(rows)
+    }
+
+    fn prepare(&self, sql: String, types: Vec<Type>) {
+        self.state.prepared.lock().insert(sql.clone(), None);
+        let client = self.client.clone();
+        let state = self.state.clone();
+        self.tasks.spawn(async move {
+            let statement = client.prepare_typed(&sql, &types).await.ok();
+            state.prepared.lock().insert(sql, statement);
+        });
+    }
+
+    /// Takes the lock that has the ends of tasks announced. It does not wait: the connection of `listen_url` may hang.
+    pub(crate) fn await_results(&self, schema: &str, bell: &Arc<Bell>) {
+        if self.state.awaits_results.swap(true, Ordering::SeqCst) {
+            return;
+        }
+        let question =
+            schema::expand("SELECT WHERE pg_catalog.pg_try_advisory_lock_shared(RESULTS_LOCK)", schema);
+        let client = self.client.clone();
+        let state = self.state.clone();
+        let bell = bell.clone();
+        self.tasks.spawn(async move {
+            match client.query_typed(&question, &[]).await {
+                Ok(rows) if rows.is_empty() => state.awaits_results.store(false, Ordering::SeqCst),
+                _ => bell.interrupted(),
+            }
+        });
     }
 
     async fn query_in_turn(&self, sql: &str, parameters: &Parameters<'_>) -> Result<Vec<Row>> {
@@ -194,7 +245,7 @@ async fn read_messages(mut messages: Messages, state: Arc<State>, Receiver { bel
         match message {
             AsyncMessage::Notification(other) if other.channel() != channel => state.probed.notify_one(),
             AsyncMessage::Notification(own) => match announcement::read(own.payload()) {
-                Some((number, channels)) => bell.committed(number, channels.as_deref()),
+                Some((number, announcement)) => bell.committed(number, &announcement),
                 None => bell.submitted(),
             },
             // Its text is in the language of the server.
@@ -206,5 +257,5 @@ async fn read_messages(mut messages: Messages, state: Arc<State>, Receiver { bel
     }
     // So that the client is closed by the time that the driver looks.
     drop(messages);
-    bell.disconnected();
+    bell.interrupted();
 }

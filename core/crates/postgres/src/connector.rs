@@ -1,6 +1,7 @@
 //! Keeps one link, and makes a new one when a call finds that broken. Under any fault, a client tries about once a second.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -42,11 +43,13 @@ pub(crate) struct Connector {
     link: Mutex<Option<Arc<Link>>>,
     /// Is held while connecting.
     attempts: tokio::sync::Mutex<Attempts>,
-    mark: SessionMark,
+    pub(crate) mark: SessionMark,
+    /// Whether the client needs notifications and a second connection.
+    pub(crate) listens: AtomicBool,
 }
 
 impl Connector {
-    pub(crate) fn new(url: &PostgresUrl, receiver: Receiver) -> Result<Self> {
+    pub(crate) fn new(url: &PostgresUrl, receiver: Receiver, mark: SessionMark) -> Result<Self> {
         // The direct connection differs from the pooled one only in what its URL says.
         let mut inherited = url.keywords.clone();
         inherited.retain(|keyword, _| !["port", "hostaddr"].contains(&keyword.as_str()));
@@ -58,7 +61,8 @@ impl Connector {
             targets: Mutex::new(Arc::new(targets)),
             link: Mutex::default(),
             attempts: attempts.into(),
-            mark: SessionMark::random(),
+            mark,
+            listens: AtomicBool::new(false),
         })
     }
 
@@ -75,6 +79,18 @@ impl Connector {
             Some(link) => Ok(link),
             None => Box::pin(self.connect()).await,
         }
+    }
+
+    /// The link with both its connections. Only the client's driver calls this.
+    pub(crate) async fn listening_link(&self) -> Result<Arc<Link>> {
+        let link = self.link().await?;
+        if !link.has_both_lanes() {
+            // A new link has its pauses between attempts.
+            Box::pin(link.extend(&self.targets().main, &self.receiver, self.mark))
+                .await
+                .inspect_err(|_| link.cut())?;
+        }
+        Ok(link)
     }
 
     async fn connect(&self) -> Result<Arc<Link>> {
@@ -99,7 +115,8 @@ impl Connector {
         attempts.next = time::awake() + pause;
         let targets = self.targets();
         let mark = targets.direct.is_none().then_some(self.mark);
-        let opened = Link::open(&targets.main, &self.receiver, mark, !attempts.has_connected).await;
+        let listens = self.listens.load(Ordering::SeqCst);
+        let opened = Link::open(&targets.main, &self.receiver, mark, !attempts.has_connected, listens).await;
         let opened = opened.map(Arc::new).map_err(|error| error.with_maybe_applied(false));
         attempts.failure = opened.as_ref().err().map(Error::again);
         attempts.has_connected |= opened.is_ok();

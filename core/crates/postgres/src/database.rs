@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use ponos_applier::Bell;
+use ponos_applier::server::Interest;
 use ponos_base::rt::Tasks;
 use ponos_base::time::{self, Instant};
 use ponos_base::url::{PostgresUrl, Settings};
@@ -16,9 +17,10 @@ use tokio_postgres::Row;
 use crate::connection::{Connection, Parameters, Receiver, first_row, new_tasks};
 use crate::connector::{Connector, STABLE_LINK_AGE};
 use crate::link::{Lane, Link};
-use crate::listener::Listener;
+use crate::listener::{self, Listener};
 use crate::obstacles::Obstacles;
 use crate::schema;
+use crate::sessions::SessionMark;
 
 /// The least time that a statement gets, however short the timeout of calls is.
 const LEAST_TIMEOUT: Duration = Duration::from_secs(2);
@@ -71,13 +73,14 @@ impl Database {
     pub(crate) fn new(
         url: &PostgresUrl,
         settings: &Settings,
+        client: u64,
         bell: Arc<Bell>,
         health: Arc<Health>,
     ) -> Result<Self> {
         let receiver = Receiver { bell, channel: schema::channel(&url.schema) };
         Ok(Self {
             schema: url.schema.clone(),
-            connector: Arc::new(Connector::new(url, receiver)?),
+            connector: Arc::new(Connector::new(url, receiver, SessionMark::of(client))?),
             listener: Arc::default(),
             health,
             has_test_clock: settings.test_clock,
@@ -92,12 +95,22 @@ impl Database {
         })
     }
 
-    /// Connects to `listen_url`, if there is one, and waits for the first attempt.
-    pub(crate) async fn start_listener(&self) {
-        if self.connector.targets().direct.is_some() {
-            self.tasks.spawn(self.listener.clone().keep(self.connector.clone()));
-            self.listener.attempted.notified().await;
+    /// Gets the connections and the notifications that an interest needs.
+    pub(crate) async fn listen(&self, interest: Interest) -> Result<()> {
+        if interest == Interest::Nothing {
+            return Ok(());
         }
+        let has_listened = self.connector.listens.swap(true, Ordering::SeqCst);
+        if !has_listened && self.connector.targets().direct.is_some() {
+            self.tasks.spawn(self.listener.clone().keep(self.connector.clone()));
+        }
+        let link = self.connector.listening_link().await?;
+        let direct = self.listener.connection();
+        let listening = direct.as_deref().unwrap_or_else(|| link.connection(Lane::Turns));
+        if interest == Interest::Results && listening.is_direct() {
+            listening.await_results(&self.schema, &self.connector.receiver.bell);
+        }
+        Ok(())
     }
 
     /// From now on a failure is an outage, and no mistake in the URL.
@@ -113,8 +126,9 @@ impl Database {
         self.connector.open_link().is_some_and(|link| link.is_direct())
     }
 
-    pub(crate) fn has_notifications(&self) -> bool {
-        self.is_direct() || self.listener.connection().is_some()
+    /// Whether notifications arrive, or would if this client listened.
+    pub(crate) async fn can_listen(&self) -> bool {
+        self.is_direct() || self.listener.connection().is_some() || listener::probe(&self.connector).await
     }
 
     /// Notes the session that has answered a poll, unless the poll has gone past the pooler.
@@ -227,11 +241,16 @@ impl Database {
         Err(error)
     }
 
-    /// Asks on the other connection why a statement is slow, and reports a cause that it finds.
+    /// Asks on another connection why a statement is slow, and reports a cause that it finds.
     async fn diagnose(&self, link: &Link, slow: Lane) -> Option<Error> {
         let _alone = self.diagnosing.try_lock().ok()?;
         let other = if slow == Lane::Turns { Lane::Queries } else { Lane::Turns };
-        let (access, cause) = match self.obstacles(link.connection(other)).await {
+        let obstacles = if link.has_both_lanes() {
+            self.obstacles(link.connection(other)).await
+        } else {
+            self.obstacles_by_new_connection(link).await
+        };
+        let (access, cause) = match obstacles {
             Ok(obstacles) => (Access::Write, obstacles.lasting()?),
             Err(_) => (Access::Read, silence_of(link)),
         };
@@ -240,6 +259,17 @@ impl Database {
                 .fail(if self.has_written.load(Ordering::Relaxed) { access } else { Access::Read }, &cause);
         }
         Some(cause)
+    }
+
+    async fn obstacles_by_new_connection(&self, link: &Link) -> Result<Obstacles> {
+        let targets = self.connector.targets();
+        let asking = async {
+            let connection = Connection::open(&targets.main, &link.host, &Receiver::default()).await?;
+            let obstacles = self.obstacles(&connection).await?;
+            connection.close().await;
+            Ok(obstacles)
+        };
+        time::within(time::after(DIAGNOSIS_DELAY), "the diagnosis", asking).await
     }
 
     pub(crate) async fn obstacles(&self, connection: &Connection) -> Result<Obstacles> {

@@ -7,6 +7,7 @@ use ponos_base::url::{PostgresUrl, Settings};
 use ponos_engine::stored::{Hub, Server, StoredEngine};
 use ponos_engine::{Durability, Finding, Reply, Statement};
 use ponos_model::error::Result;
+use ponos_store::backend::Subscriber;
 use ponos_store::machine::requests::Request;
 
 use crate::database::Database;
@@ -20,7 +21,7 @@ use crate::{check, schema};
 pub async fn open(url: &PostgresUrl, settings: &Settings) -> Result<StoredEngine> {
     let hub = Arc::new(Hub::default());
     let bell = Arc::new(Bell::default());
-    let database = Database::new(url, settings, bell.clone(), hub.health.clone())?;
+    let database = Database::new(url, settings, hub.id(), bell.clone(), hub.health.clone())?;
     let server = Arc::new(Postgres::open(database, url.migrates).await?);
     let backend = Remote::open(server.clone(), bell, hub.clone(), settings.timeout).await?;
     server.database.set_running();

@@ -1,16 +1,18 @@
-//! The two connections of a client to the primary. They are made together, and given up together.
+//! The connections of a client to the primary: one, and a second as soon as it listens. They are given up together.
 
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use futures_util::future::{join, try_join};
+use futures_util::future::join_all;
 use ponos_base::time::{self, Instant};
 use ponos_model::error::{Error, Result};
 
 use crate::connection::{Connection, Receiver};
+use crate::errors::disconnected;
 use crate::sessions::{self, SessionMark};
 use crate::target::{Host, Target};
 
-/// Which of the two a statement takes.
+/// The connection that a statement takes, if there are two.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Lane {
     /// For the applier's calls and for heartbeats.
@@ -20,7 +22,10 @@ pub(crate) enum Lane {
 }
 
 pub(crate) struct Link {
-    connections: [Connection; 2],
+    turns: Connection,
+    queries: OnceLock<Connection>,
+    /// Whether it could not find out if it is direct, for lack of a second connection.
+    is_untested: bool,
     pub(crate) host: Host,
     pub(crate) opened: Instant,
     is_cut: AtomicBool,
@@ -89,58 +94,114 @@ async fn takes_writes(connection: &Connection) -> Result<bool> {
 }
 
 impl Link {
-    /// Connects. With a `mark`, it listens if it can; without one, the target is known to be a pooler.
+    /// Connects. Without a `mark`, the target is known to be a pooler.
     pub(crate) async fn open(
         target: &Target,
         receiver: &Receiver,
         mark: Option<SessionMark>,
         is_first: bool,
+        listens: bool,
     ) -> Result<Self> {
         let (turns, host) = find_primary(target, receiver, mark.is_none() && !is_first).await?;
-        let second = async {
-            // Before the second login, for which the server may have no room otherwise.
-            if let Some(mark) = mark.filter(|_| !is_first) {
-                mark.end_abandoned(&turns).await?;
-            }
-            let queries = Connection::open(target, &host, receiver).await?;
-            if let Some(mark) = mark {
-                let is_direct = sessions::listen(&turns, &queries, &receiver.channel).await?;
-                if is_direct {
-                    try_join(mark.claim(&turns), mark.claim(&queries)).await?;
-                }
-                receiver.bell.connected(is_direct);
-            }
-            Ok(queries)
-        };
-        let queries = in_time(target, second).await?;
-        Ok(Self {
-            connections: [turns, queries],
+        let mut link = Self {
+            turns,
+            queries: OnceLock::new(),
+            is_untested: false,
             host,
             opened: time::awake(),
             is_cut: AtomicBool::new(false),
-        })
+        };
+        match mark {
+            Some(mark) => {
+                in_time(target, link.test_directness(target, receiver, mark, is_first, listens)).await?;
+            }
+            None if listens => {
+                link.queries = in_time(target, Connection::open(target, &link.host, receiver)).await?.into();
+            }
+            None => {}
+        }
+        Ok(link)
     }
 
-    pub(crate) const fn connection(&self, lane: Lane) -> &Connection {
-        &self.connections[lane as usize]
+    /// That takes a second connection, which only a listener keeps.
+    async fn test_directness(
+        &mut self,
+        target: &Target,
+        receiver: &Receiver,
+        mark: SessionMark,
+        is_first: bool,
+        listens: bool,
+    ) -> Result<()> {
+        receiver.bell.connected(false);
+        // Before the second login, for which the server may have no room otherwise.
+        if !is_first {
+            mark.end_abandoned(&self.turns).await?;
+        }
+        let second = match Connection::open(target, &self.host, receiver).await {
+            Err(_) if !listens => {
+                self.is_untested = true;
+                return Ok(());
+            }
+            opened => opened?,
+        };
+        if sessions::gets_notifications(&self.turns, &second).await? {
+            mark.claim(&self.turns).await?;
+        }
+        if listens {
+            return self.add_lane(second, receiver, mark).await;
+        }
+        second.close().await;
+        Ok(())
+    }
+
+    /// Opens the second connection, and listens if it can.
+    pub(crate) async fn extend(&self, target: &Target, receiver: &Receiver, mark: SessionMark) -> Result<()> {
+        if self.is_untested {
+            return Err(disconnected("a client that listens needs a second connection"));
+        }
+        let adding = async {
+            self.add_lane(Connection::open(target, &self.host, receiver).await?, receiver, mark).await
+        };
+        in_time(target, adding).await
+    }
+
+    async fn add_lane(&self, queries: Connection, receiver: &Receiver, mark: SessionMark) -> Result<()> {
+        if self.is_direct() {
+            mark.claim(&queries).await?;
+            sessions::listen(&self.turns, &receiver.channel).await?;
+            receiver.bell.connected(true);
+        }
+        self.queries.get_or_init(|| queries);
+        Ok(())
+    }
+
+    pub(crate) fn has_both_lanes(&self) -> bool {
+        self.queries.get().is_some()
+    }
+
+    pub(crate) fn connection(&self, lane: Lane) -> &Connection {
+        self.queries.get().filter(|_| lane == Lane::Queries).unwrap_or(&self.turns)
+    }
+
+    fn connections(&self) -> impl Iterator<Item = &Connection> {
+        [&self.turns].into_iter().chain(self.queries.get())
     }
 
     pub(crate) fn is_direct(&self) -> bool {
-        self.connection(Lane::Turns).is_direct()
+        self.turns.is_direct()
     }
 
     pub(crate) fn is_closed(&self) -> bool {
-        self.is_cut.load(Ordering::Relaxed) || self.connections.iter().any(Connection::is_closed)
+        self.is_cut.load(Ordering::Relaxed) || self.connections().any(Connection::is_closed)
     }
 
     /// Fails all calls that are under way.
     pub(crate) fn cut(&self) {
         self.is_cut.store(true, Ordering::Relaxed);
-        self.connections.iter().for_each(Connection::cut);
+        self.connections().for_each(Connection::cut);
     }
 
     pub(crate) async fn close(self) {
-        let [turns, queries] = self.connections;
-        join(turns.close(), queries.close()).await;
+        join_all([self.turns].into_iter().chain(self.queries.into_inner()).map(Connection::close)).await;
     }
 }

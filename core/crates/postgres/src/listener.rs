@@ -10,10 +10,11 @@ use ponos_model::backoff::doubled;
 use ponos_model::error::{Error, Result};
 use tokio::sync::Notify;
 
-use crate::connection::Connection;
+use crate::connection::{Connection, Receiver};
 use crate::connector::{Connector, STABLE_LINK_AGE};
 use crate::link::{self, Lane};
-use crate::sessions::{self, SessionMark};
+use crate::sessions;
+use crate::target::Target;
 
 const FIRST_PAUSE_MS: u64 = 250;
 const LONGEST_PAUSE_MS: u64 = 10_000;
@@ -23,8 +24,6 @@ pub(crate) struct Listener {
     connection: Mutex<Option<Arc<Connection>>>,
     /// The client has made a call. An idle one lets its database sleep.
     pub(crate) wanted: Notify,
-    /// An attempt to connect has ended.
-    pub(crate) attempted: Notify,
 }
 
 impl Listener {
@@ -42,14 +41,13 @@ impl Listener {
 
     /// Connects, and again after each loss.
     pub(crate) async fn keep(self: Arc<Self>, connector: Arc<Connector>) {
-        let mark = SessionMark::random();
         let mut attempts = 0;
         let mut has_warned = false;
         loop {
-            let opened = connect(&connector, mark).await;
+            let opened = connect(&connector).await;
             *self.connection.lock() = opened.as_ref().ok().cloned();
             connector.receiver.bell.connected(opened.is_ok());
-            self.attempted.notify_one();
+            connector.receiver.bell.interrupted();
             attempts += 1;
             match &opened {
                 Ok(connection) if self.serve(connection, &connector).await >= STABLE_LINK_AGE => attempts = 1,
@@ -71,7 +69,7 @@ impl Listener {
         connection.closed().await;
         self.reset();
         connector.receiver.bell.connected(false);
-        connector.receiver.bell.disconnected();
+        connector.receiver.bell.interrupted();
         time::awake() - began
     }
 
@@ -84,20 +82,35 @@ impl Listener {
     }
 }
 
-async fn connect(connector: &Connector, mark: SessionMark) -> Result<Arc<Connection>> {
+/// Connects to `listen_url`, and fails unless notifications arrive there.
+async fn open_tested(connector: &Connector, target: &Target, receiver: &Receiver) -> Result<Connection> {
+    let link = connector.link().await?;
+    let (connection, _) = link::find_primary(target, receiver, false).await?;
+    if !link::in_time(target, sessions::gets_notifications(&connection, link.connection(Lane::Queries)))
+        .await?
+    {
+        return Err(Error::unavailable("no notification arrives there: it is a pooler, or another database"));
+    }
+    Ok(connection)
+}
+
+/// Whether there is a `listen_url` that works.
+pub(crate) async fn probe(connector: &Connector) -> bool {
+    let targets = connector.targets();
+    let Some(target) = &targets.direct else { return false };
+    let Ok(connection) = open_tested(connector, target, &Receiver::default()).await else { return false };
+    connection.close().await;
+    true
+}
+
+async fn connect(connector: &Connector) -> Result<Arc<Connection>> {
     let targets = connector.targets();
     let target = targets.direct.as_ref().expect("only a url with listen_url has a listener");
-    let link = connector.link().await?;
-    let (connection, _) = link::find_primary(target, &connector.receiver, false).await?;
+    let connection = open_tested(connector, target, &connector.receiver).await?;
     let listen = async {
-        mark.end_abandoned(&connection).await?;
-        if !sessions::listen(&connection, link.connection(Lane::Queries), &connector.receiver.channel).await?
-        {
-            return Err(Error::unavailable(
-                "no notification arrives there: it is a pooler, or another database",
-            ));
-        }
-        mark.claim(&connection).await
+        connector.mark.end_abandoned(&connection).await?;
+        sessions::listen(&connection, &connector.receiver.channel).await?;
+        connector.mark.claim(&connection).await
     };
     link::in_time(target, listen).await?;
     Ok(Arc::new(connection))

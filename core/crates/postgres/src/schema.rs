@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use ponos_applier::server::{Flags, LONG_POLL_TIME, MAX_BUSY_TIME, VACANT};
 use ponos_model::error::{Error, Result};
 use ponos_store::machine::requests::Request;
 
@@ -15,8 +16,10 @@ const SCRIPT: &str = include_str!("sql/script.sql");
 const TABLES: &str = include_str!("sql/tables.sql");
 const VIEWS: &str = include_str!("sql/views.sql");
 /// A migration replaces these, which waits for no lock of running work.
-const ROUTINES: [&str; 6] = [
+const ROUTINES: [&str; 8] = [
     include_str!("sql/protocol.sql"),
+    include_str!("sql/inbox.sql"),
+    include_str!("sql/waiting.sql"),
     include_str!("sql/copies.sql"),
     include_str!("sql/requests.sql"),
     include_str!("sql/once.sql"),
@@ -25,7 +28,7 @@ const ROUTINES: [&str; 6] = [
 ];
 
 /// Words of the files that stand for clauses.
-const CLAUSES: [(&str, &str); 7] = [
+const CLAUSES: [(&str, &str); 10] = [
     ("AS_OWNER", "SECURITY DEFINER SET search_path = pg_catalog, pg_temp"),
     // Plans must not depend on statistics: a table that was empty when it was analysed may have a million rows a minute later.
     ("BY_ONE_KEY", "SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan"),
@@ -40,6 +43,10 @@ const CLAUSES: [(&str, &str); 7] = [
         "IS_SUBSCRIBED",
         "EXISTS (SELECT FROM pg_subscription_rel JOIN pg_subscription s ON s.oid = srsubid WHERE subenabled AND srrelid = to_regclass('ponos.commits'))",
     ),
+    // The keys of advisory locks: see `sql/waiting.sql`.
+    ("BUSY_LOCK", "hashtext('ponos busy'), hashtext('SCHEMA_NAME')"),
+    ("RESULTS_LOCK", "hashtext('ponos results'), hashtext('SCHEMA_NAME')"),
+    ("GATE_LOCKS", "hashtext('ponos gate')"),
     // The cursor of an inbox of which nothing was read.
     ("WHOLE_INBOX", "ARRAY[0, NULL, NULL]::bigint[]"),
     (
@@ -61,6 +68,11 @@ pub(crate) fn expand(sql: &str, schema: &str) -> String {
         .replace("SCHEMA_NAME", &quoted)
         .replace("CHANNEL", &channel(schema))
         .replace("FORMAT_NUMBER", &FORMAT.to_string())
+        .replace("VACANT_MS", &VACANT.as_millis().to_string())
+        .replace("MAX_BUSY_MS", &MAX_BUSY_TIME.as_millis().to_string())
+        .replace("LONG_POLL_MS", &LONG_POLL_TIME.as_millis().to_string())
+        .replace("HEARTBEATS_FLAG", &Flags::HEARTBEATS.0.to_string())
+        .replace("FIRST_FLAG", &Flags::FIRST.0.to_string())
         .replace("TABLE_COUNT", &TABLES.matches("CREATE TABLE").count().to_string())
 }
 

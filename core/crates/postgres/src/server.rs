@@ -6,11 +6,12 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::{OptionFuture, join};
 use parking_lot::Mutex;
-use ponos_applier::server::{Commit, Continuity, Fetched, Need, Poll, Polled, Purpose, Server};
+use ponos_applier::server::{Commit, Continuity, Fetched, Need, Poll, Polled, Purpose, Server, Submitted};
 use ponos_base::time::{self, Instant};
 use ponos_engine::health::Access;
 use ponos_model::error::{Error, ErrorCode, Result};
 use ponos_store::backend::Reply;
+use ponos_store::notice::{self, Notice};
 
 use crate::calls::Calls;
 use crate::database::Database;
@@ -25,6 +26,10 @@ const MAX_PAUSE: Duration = Duration::from_secs(60);
 
 /// The token of the last commit.
 const LAST_TOKEN: &str = "SELECT numbers[4] FROM ponos.read_rows('{}', '{}', '{}', '{}', '{}', '{}', NULL)";
+
+fn has_pushed_reply(message: &Bytes) -> bool {
+    notice::decode(message.clone()).is_some_and(|notices| notices.iter().any(Notice::is_pushed_reply))
+}
 
 /// One client's use of a schema.
 pub(crate) struct Postgres {
@@ -45,8 +50,7 @@ impl Postgres {
     pub(crate) async fn open(database: Database, migrates: bool) -> Result<Self> {
         let format =
             migration::prepare(&database, migrates).await.map_err(|error| error.with_maybe_applied(false))?;
-        database.start_listener().await;
-        if !database.has_notifications() {
+        if !database.is_direct() && database.connector.targets().direct.is_none() {
             ponos_engine::log!(
                 info,
                 "notifications do not arrive, so this client polls: behind a pooler, give listen_url"
@@ -83,7 +87,10 @@ impl Postgres {
             Ok(()) => call.await,
             Err(error) => Err(error.with_maybe_applied(false)),
         };
-        if answer.as_ref().is_err_and(|error| error.has_code(ErrorCode::SchemaMissing)) {
+        // A restore grants the rights last, so a refusal may be its only sign.
+        let may_be_restored =
+            |error: &Error| error.has_code(ErrorCode::SchemaMissing) || error.has_code(ErrorCode::Forbidden);
+        if answer.as_ref().is_err_and(may_be_restored) {
             self.is_doubted.store(true, Ordering::Relaxed);
         }
         self.database.report(access, answer)
@@ -104,14 +111,18 @@ impl Postgres {
     }
 
     async fn poll_confirmed(&self, poll: &Poll) -> Result<Polled> {
+        self.database.listen(poll.interest).await?;
         let polled = self.calls.poll(&self.database, poll).await?;
         self.note_poll(&polled);
-        if polled.messages.iter().any(|(channel, _)| channel.0 == poll.client) {
-            let is_late = self.submitted.lock().is_some_and(|at| at + SUSPICIOUS_DELAY <= time::awake());
-            let is_old = polled.head.age >= SUSPICIOUS_DELAY;
-            if (is_late || is_old) && self.format() > 1 {
-                self.calls.wait_for_replica(&self.database).await?;
-            }
+        let has_answer = polled.messages.iter().any(|(channel, _)| channel.0 == poll.client);
+        let is_late =
+            has_answer && self.submitted.lock().is_some_and(|at| at + SUSPICIOUS_DELAY <= time::awake());
+        let is_old = polled.head.age >= SUSPICIOUS_DELAY
+            && (has_answer || polled.messages.iter().any(|(_, message)| has_pushed_reply(message)));
+        if (is_late || is_old) && self.format() > 1 {
+            self.calls.wait_for_replica(&self.database).await?;
+        }
+        if has_answer {
             *self.submitted.lock() = None;
         }
         Ok(polled)
@@ -121,7 +132,8 @@ impl Postgres {
         let Self { database, calls, .. } = self;
         // Without a pooler, the poll shares the round trip.
         let early_poll = OptionFuture::from(database.is_direct().then(|| calls.poll(database, then)));
-        let (stored, early) = join(calls.commit(database, self.format(), commit), early_poll).await;
+        let (stored, early) =
+            join(calls.commit(database, self.format(), commit, then.client), early_poll).await;
         let is_stored = match stored {
             Err(error) if error.has_code(ErrorCode::LostRace) => false,
             stored => stored?,
@@ -164,9 +176,11 @@ impl Postgres {
 }
 
 impl Server for Postgres {
-    fn submit(&self, batches: Vec<Bytes>) -> Reply<'_, ()> {
+    fn submit(&self, batches: Vec<Submitted>, wakes: bool) -> Reply<'_, ()> {
         self.submitted.lock().get_or_insert_with(time::awake);
-        Box::pin(async move { self.call(Access::Write, self.calls.submit(&self.database, &batches)).await })
+        Box::pin(self.call(Access::Write, async move {
+            self.calls.submit(&self.database, self.format(), &batches, wakes).await
+        }))
     }
 
     fn poll<'a>(&'a self, poll: &'a Poll) -> Reply<'a, Polled> {
@@ -179,6 +193,10 @@ impl Server for Postgres {
 
     fn fetch<'a>(&'a self, needs: &'a [Need], purpose: Purpose) -> Reply<'a, Fetched> {
         Box::pin(self.call(Access::Read, self.calls.fetch(&self.database, needs, purpose)))
+    }
+
+    fn can_overlap(&self) -> bool {
+        self.database.connector.open_link().is_some_and(|link| link.has_both_lanes())
     }
 
     fn write_position(&self) -> Reply<'_, u64> {

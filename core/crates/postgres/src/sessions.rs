@@ -23,8 +23,12 @@ const SETTINGS: &str =
 pub(crate) struct SessionMark(u64);
 
 impl SessionMark {
-    pub(crate) fn random() -> Self {
-        Self(time::random_u64() >> 1)
+    pub(crate) const fn of(client: u64) -> Self {
+        Self(client >> 1)
+    }
+
+    pub(crate) const fn key(self) -> u64 {
+        self.0
     }
 
     /// Marks and sets up the session of a connection that has proved to be direct.
@@ -76,8 +80,12 @@ async fn is_pooled(one: &Connection, other: &Connection) -> Result<bool> {
     Ok(sessions[0] != sessions[1] || sessions[0] == sessions[2] || sessions[0] != sessions[3])
 }
 
-/// Listens, if a notification from another connection arrives. Through a pooler it does not, although `LISTEN` succeeds.
-pub(crate) async fn listen(listener: &Connection, other: &Connection, channel: &str) -> Result<bool> {
+pub(crate) async fn listen(connection: &Connection, channel: &str) -> Result<()> {
+    connection.query(&format!("LISTEN {channel}"), &[]).await.map(drop)
+}
+
+/// Whether a notification from another connection arrives. Through a pooler it does not, although `LISTEN` succeeds.
+pub(crate) async fn gets_notifications(listener: &Connection, other: &Connection) -> Result<bool> {
     let probe = format!("ponos_probe_{:x}", time::random_u64());
     if is_pooled(listener, other).await?
         || if_allowed(listener.run_script(&format!("LISTEN {probe}")).await)?.is_none()
@@ -91,7 +99,6 @@ pub(crate) async fn listen(listener: &Connection, other: &Connection, channel: &
             () = listener.probed() => true,
             () = time::sleep_awake(time::awake() + PROBE_TIMEOUT) => false,
         };
-    let listen = if arrives { format!("LISTEN {channel}") } else { String::new() };
-    listener.run_script(&format!("UNLISTEN {probe}; {listen}")).await?;
+    listener.run_script(&format!("UNLISTEN {probe}")).await?;
     Ok(arrives)
 }

@@ -54,7 +54,7 @@ end
 
 if not meta or struct.unpack('>I8', meta, 65) ~= tonumber(ARGV[3]) then return { -1 } end
 if redis.call('HGET', group, 'g') ~= ARGV[3] then return { -1 } end
---@stream/group.lua:10
+--@stream/group.lua:11
 local goes, takes, parts = ARGV[6], ARGV[8], tonumber(ARGV[9])
 if ARGV[7] ~= '' then
   local count = redis.call('ZSCORE', leases, goes)
@@ -79,7 +79,7 @@ local function tell_change(leases, channel, name)
   local told = redis.pcall('PUBLISH', channel, 'g' .. name)
   return type(told) == 'number' and told or 0
 end
---@stream/group.lua:29
+--@stream/group.lua:30
 local function commit()
   for index = 1, parts do
     local field, value = ARGV[8 + 2 * index], ARGV[9 + 2 * parts + index]
@@ -91,7 +91,11 @@ local function commit()
   end
   if goes ~= '' then redis.call('ZREM', leases, goes) end
   redis.call('HSET', info, ARGV[2], ARGV[4])
-  if ARGV[5] == '1' then tell_change(leases, ARGV[1], ARGV[2]) end
+  if ARGV[5] == '1' then
+    tell_change(leases, ARGV[1], ARGV[2])
+  elseif ARGV[5] ~= '' then
+    redis.pcall('PUBLISH', ARGV[1], 'g' .. ARGV[5])
+  end
 end
 --@stream/commit_group.lua:4
 commit()

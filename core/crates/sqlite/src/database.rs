@@ -21,6 +21,7 @@ use crate::commits::Commits;
 use crate::connection::{self, Clock, Connection, execute};
 use crate::errors::{self, of_io};
 use crate::files::{self, Files};
+use crate::gathering::can_gather;
 use crate::guards::Guards;
 use crate::lock_file::{LockFile, Notes, WriteLock};
 use crate::rows::Rows;
@@ -29,6 +30,8 @@ use crate::{header, path};
 
 /// After this long a transaction takes no more commands, so that other processes get their turn.
 const TURN: Duration = Duration::from_millis(10);
+/// After a slower commit, callers leave theirs to the writer's thread.
+const QUICK_COMMIT_TIME: Duration = Duration::from_millis(20);
 /// Whenever the log has grown by this much, the writer waits a moment for readers, and then empties it.
 const LOG_STEP: u64 = 32 << 20;
 
@@ -54,6 +57,10 @@ pub struct Database {
     wrote: Option<Instant>,
     /// Why its last commit has failed as a whole.
     pub(crate) failure: Option<Error>,
+    /// The duration of its last commit.
+    pub(crate) commit_time: Duration,
+    /// Whether that had only syncs of workers, and another writer was waiting for it.
+    pub(crate) has_held_up_writer: bool,
 }
 
 /// The commands of a transaction that have run.
@@ -119,6 +126,8 @@ impl Database {
             log_limit: LOG_STEP,
             wrote: None,
             failure: None,
+            commit_time: Duration::ZERO,
+            has_held_up_writer: false,
         })
     }
 
@@ -143,8 +152,26 @@ impl Database {
     /// the turn is over, and none while another program has a transaction open, or if the file was restored or has gone.
     pub fn commit<'c>(&mut self, commands: impl FnOnce() -> Vec<&'c Command>) -> Vec<Result<Answer>> {
         let turn = self.turns.take().map_err(|error| of_io(self.path(), error));
-        let commands = commands();
-        let answers = turn.and_then(|turn| self.commit_in(&turn, &commands));
+        self.commit_and_deliver(turn, &commands())
+    }
+
+    /// Commits one command, unless that may take long: its caller could not give up meanwhile.
+    pub(crate) fn try_commit(&mut self, command: &Command) -> Option<Result<Answer>> {
+        if self.failure.is_some() || self.commit_time > QUICK_COMMIT_TIME {
+            return None;
+        }
+        self.commit_and_deliver(Ok(self.turns.try_take()?), &[command]).pop()
+    }
+
+    fn commit_and_deliver(&mut self, turn: Result<WriteLock>, commands: &[&Command]) -> Vec<Result<Answer>> {
+        let answers = turn.and_then(|turn| {
+            let began = time::machine();
+            let answers = self.commit_in(&turn, commands);
+            self.commit_time = time::machine() - began;
+            self.has_held_up_writer =
+                commands.iter().all(|command| can_gather(command)) && self.turns.has_next_writer();
+            answers
+        });
         self.commits.deliver(&*self.subscriber);
         self.failure = answers.as_ref().err().map(Error::again);
         answers.unwrap_or_else(|error| commands.iter().map(|_| Err(error.again())).collect())

@@ -17,12 +17,30 @@ pub(crate) struct Files {
     pub(crate) cookie: u32,
 }
 
+struct Place {
+    inode: u64,
+    bytes: u64,
+}
+
+fn place_of(file: &Path) -> Option<Place> {
+    // Once the times of a file are read, Linux stores new ones at its next write. That can make each flush write the inode too.
+    #[cfg(target_os = "linux")]
+    {
+        use rustix::fs::{AtFlags, CWD, StatxFlags, statx};
+
+        if let Ok(found) = statx(CWD, file, AtFlags::empty(), StatxFlags::INO | StatxFlags::SIZE) {
+            return Some(Place { inode: found.stx_ino, bytes: found.stx_size });
+        }
+    }
+    file.metadata().ok().map(|found| Place { inode: found.ino(), bytes: found.len() })
+}
+
 /// Returns the size of a file, if it is still in its place.
 pub(crate) fn check_place(file: &Path, inode: u64) -> Result<u64> {
-    let found = file.metadata().ok().filter(|found| found.ino() == inode);
+    let found = place_of(file).filter(|found| found.inode == inode);
     let what =
         "was deleted, moved or replaced while in use: put it back, or start a program that creates a new one";
-    found.map(|found| found.len()).ok_or_else(|| about(file, ErrorKind::Unavailable, what))
+    found.map(|found| found.bytes).ok_or_else(|| about(file, ErrorKind::Unavailable, what))
 }
 
 /// Refuses a log that was cut short. SQLite would write behind the hole, and move its zeros into the database.
@@ -30,7 +48,8 @@ pub(crate) fn check_log(path: &Path, guards: &Guards) -> Result<()> {
     let log = sibling(path, "wal");
     let Some(header) = guards.index_header() else { return Ok(()) };
     // A checkpoint changes the header before it empties the log.
-    if log.metadata().is_ok_and(|log| log.len() < header.log_bytes()) && guards.index_header() == Some(header)
+    if place_of(&log).is_some_and(|log| log.bytes < header.log_bytes())
+        && guards.index_header() == Some(header)
     {
         return Err(
             about(&log, ErrorKind::Unavailable, "was emptied while in use").with_code(ErrorCode::Outage)

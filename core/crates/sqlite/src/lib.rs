@@ -12,6 +12,7 @@ pub mod engine;
 mod errors;
 mod files;
 mod fork;
+mod gathering;
 mod guards;
 mod header;
 mod index_locks;

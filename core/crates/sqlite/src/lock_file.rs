@@ -85,6 +85,19 @@ impl LockFile {
         turn
     }
 
+    /// Takes the turn if no other writer has it or waits for it.
+    pub(crate) fn try_take(self: &Arc<Self>) -> Option<WriteLock> {
+        if self.has_next_writer() {
+            return None;
+        }
+        fcntl(&self.0, F_OFD_SETLK, F_WRLCK, (WRITER_OFFSET_BYTES, i64::from(std::process::id()))).ok()?;
+        Some(WriteLock(self.clone()))
+    }
+
+    pub(crate) fn has_next_writer(&self) -> bool {
+        foreign_lock(&self.0, (NEXT_WRITER_OFFSET_BYTES, 1)).is_some()
+    }
+
     /// Notes the number of the last commit. The change rings the [bell](crate::bell) of each process.
     pub(crate) fn ring(&self, commit: i64) {
         self.note(COMMIT_OFFSET, &commit.to_be_bytes());

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use ponos_base::time;
 use ponos_base::url::SqliteUrl;
+use ponos_base::{rt, time};
 use ponos_engine::health::Access;
 use ponos_engine::stored::Hub;
 use ponos_model::error::{Error, Result};
@@ -70,6 +70,7 @@ impl Sqlite {
             url: url.clone(),
             hub,
             clock: Arc::default(),
+            database: Mutex::default(),
             reader: Mutex::new(Err(closed())),
         });
         let patience = timeout.mul_f32(0.9);
@@ -194,6 +195,12 @@ impl Backend for Sqlite {
     }
 
     fn apply(&self, command: Command) -> Reply<'_, Answer> {
+        if rt::take_blocking_permit()
+            && !self.is_inherited()
+            && let Some(answer) = self.shared.commit_here(&command)
+        {
+            return Box::pin(ready(answer));
+        }
         let (sender, answer) = oneshot::channel();
         let added = self.wake(|queue| {
             queue.added += 1;

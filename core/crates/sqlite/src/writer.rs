@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use parking_lot::Mutex;
+use parking_lot::{Mutex, MutexGuard};
 use ponos_base::time;
 use ponos_base::url::SqliteUrl;
 use ponos_engine::health::Access;
@@ -18,6 +18,7 @@ use tokio::sync::oneshot;
 use crate::bell::{Alarm, Bell};
 use crate::connection::{Clock, Connection};
 use crate::database::Database;
+use crate::gathering::{Gathering, can_gather, shows_backlog};
 use crate::path;
 use crate::sibling::sibling;
 
@@ -54,6 +55,8 @@ pub(crate) struct Shared {
     pub(crate) url: SqliteUrl,
     pub(crate) hub: Arc<Hub>,
     pub(crate) clock: Arc<Clock>,
+    /// The open file. The writer's thread holds this lock unless it sleeps.
+    pub(crate) database: Mutex<Option<Database>>,
     /// The connection for reads, or why there is none.
     pub(crate) reader: Mutex<Result<Connection>>,
 }
@@ -84,7 +87,13 @@ impl Shared {
     pub(crate) fn run(&self, mut database: Database) {
         let open_path: Arc<Path> = self.path.as_path().into();
         path::warn_of_twin(&self.url.path, &open_path);
-        while let Err(cause) = self.serve(&mut database) {
+        loop {
+            let mut shared = self.database.lock();
+            *shared = Some(database);
+            let served = self.serve(&mut shared);
+            database = shared.take().expect("callers only borrow the file");
+            drop(shared);
+            let Err(cause) = served else { return database.close() };
             self.hub.health.fail(Access::Write, &cause);
             self.hub.lost();
             *self.reader.lock() = Err(cause.again());
@@ -99,16 +108,42 @@ impl Shared {
             self.hub.health.succeed(Access::Write);
             self.hub.missed();
         }
-        database.close();
+    }
+
+    /// Commits a command on the caller's thread, if the writer's sleeps and the file is free.
+    pub(crate) fn commit_here(&self, command: &Command) -> Option<Result<Answer>> {
+        let mut shared = self.database.try_lock()?;
+        let database = shared.as_mut()?;
+        let queue = self.queue.lock();
+        if !queue.is_asleep || queue.is_closed {
+            return None;
+        }
+        drop(queue);
+        let answer = database.try_commit(command);
+        self.report_failure(database);
+        answer
+    }
+
+    fn report_failure(&self, database: &Database) {
+        if let Some(cause) = &database.failure {
+            self.hub.health.fail(Access::Write, cause);
+        }
     }
 
     /// Fails if the files are not in their places any more.
-    fn serve(&self, database: &mut Database) -> Result<()> {
+    fn serve(&self, shared: &mut MutexGuard<'_, Option<Database>>) -> Result<()> {
         let mut bell = self.bell();
         let mut next_check = time::machine();
+        let mut gathering = None;
+        let mut is_open = true;
         loop {
+            let database = shared.as_mut().expect("callers only borrow the file");
+            if !is_open {
+                return database.check_files().map(drop);
+            }
             let has_jobs = !self.queue.lock().jobs.is_empty();
-            let was_active = if has_jobs { self.commit_waiting(database) } else { database.look() };
+            let was_active =
+                if has_jobs { self.commit_waiting(database, &mut gathering) } else { database.look() };
             if (has_jobs && !was_active) || time::machine() >= next_check {
                 next_check = time::machine() + CHECK_INTERVAL;
                 database.check_files()?;
@@ -123,9 +158,8 @@ impl Shared {
                 std::thread::park_timeout(RETRY_PAUSE);
             }
             database.settle();
-            if !self.sleep(&mut bell, self.hub.is_listening(), was_active) {
-                return database.check_files().map(drop);
-            }
+            is_open =
+                MutexGuard::unlocked(shared, || self.sleep(&mut bell, self.hub.is_listening(), was_active));
         }
     }
 
@@ -170,8 +204,19 @@ impl Shared {
         true
     }
 
+    fn gather(&self, database: &mut Database, mut gathering: Gathering) {
+        while self.queue.lock().jobs.iter().all(|job| can_gather(&job.command)) {
+            database.look();
+            let Some(pause) = gathering.pause(time::machine(), database.position().1) else { return };
+            std::thread::park_timeout(pause);
+        }
+    }
+
     /// Returns whether any command has got its answer.
-    fn commit_waiting(&self, database: &mut Database) -> bool {
+    fn commit_waiting(&self, database: &mut Database, gathering: &mut Option<Gathering>) -> bool {
+        if let Some(gathering) = gathering.take() {
+            self.gather(database, gathering);
+        }
         let mut jobs = Vec::new();
         let taken = &mut jobs;
         // They are taken only once this process has the turn, so all that have come meanwhile share the commit.
@@ -181,8 +226,13 @@ impl Shared {
             let taken: &Vec<Job> = taken;
             taken.iter().map(|job| &job.command).collect()
         });
-        if let Some(cause) = &database.failure {
-            self.hub.health.fail(Access::Write, cause);
+        self.report_failure(database);
+        let has_backlog = jobs
+            .iter()
+            .zip(&answers)
+            .any(|(job, answer)| answer.as_ref().is_ok_and(|answer| shows_backlog(&job.command, answer)));
+        if database.has_held_up_writer && !has_backlog {
+            *gathering = Some(Gathering::new(time::machine(), database.commit_time));
         }
         let has_answers = !answers.is_empty();
         let left = jobs.split_off(answers.len());

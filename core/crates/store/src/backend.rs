@@ -15,6 +15,7 @@ use std::any::Any;
 use std::future::Future;
 use std::path::Path;
 use std::pin::Pin;
+use std::time::Duration;
 
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::store::TASKS_PER_SYNC;
@@ -123,6 +124,22 @@ pub trait Subscriber: Send + Sync {
 
     /// Whether it needs the notices of other processes at once. If not, once a second is enough.
     fn is_listening(&self) -> bool;
+
+    /// Whether it listens for the ends of tasks.
+    fn awaits_results(&self) -> bool {
+        true
+    }
+
+    /// A stream is said to have grown up to `last`. Returns how long each group can do without that notice, by the hash of its name;
+    /// `None` if it is needed at once.
+    fn group_delays(&self, _stream: Channel, _last: u64) -> Option<Vec<(u64, Duration)>> {
+        None
+    }
+
+    /// Whether a consumer of a stream waits to learn that another one has taken an event.
+    fn awaits_taken(&self, _stream: Channel) -> bool {
+        true
+    }
 }
 
 /// The disk of a backend.

@@ -5,6 +5,7 @@ use ponos_model::hash;
 use ponos_model::map::change::Batch;
 use ponos_model::map::value::Position;
 use ponos_model::stream::record::EventId;
+use ponos_model::stream::rotation::Taken;
 use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{WorkerId, command};
 
@@ -43,6 +44,8 @@ pub enum Event {
     Removed(EventId),
     /// A group has changed in a way that concerns all its consumers.
     Group(String),
+    /// One of several consumers has taken new events.
+    Taken(Taken),
     /// A notice of a pool.
     Pool(command::Notice),
 }
@@ -64,6 +67,7 @@ impl Topic {
     pub const fn of(notice: &command::Notice) -> Self {
         match notice {
             command::Notice::Wake(worker) | command::Notice::Standby(worker) => Self::Worker(*worker),
+            command::Notice::Pushed(pushed) => Self::Worker(pushed.worker),
             command::Notice::Members(()) | command::Notice::Due(_) => Self::Workers,
             command::Notice::Changed(_) => Self::Callers,
         }
@@ -111,6 +115,12 @@ impl Notice {
         })
     }
 
+    /// Whether it stands for the answer to a command.
+    #[must_use]
+    pub const fn is_pushed_reply(&self) -> bool {
+        matches!(self, Self::Object(_, Event::Pool(command::Notice::Pushed(_))))
+    }
+
     /// Appends its bytes, however many they are.
     pub fn write(&self, out: &mut Vec<u8>) {
         let (subject, (tag, data)) = match self {
@@ -138,6 +148,7 @@ impl Event {
             Self::Due(due) => (b'z', numbers(&[*due])),
             Self::Removed(id) => (b'x', numbers(&[id.generation, id.seq])),
             Self::Group(name) => (b'g', name.clone().into()),
+            Self::Taken(taken) => (b'g', taken.encode().into()),
             Self::Pool(notice) => (b'w', notice.encode()),
         }
     }
@@ -151,7 +162,10 @@ impl Event {
             b'd' => Self::Ended(u64_at(&data, 0)?),
             b'z' => Self::Due(u64_at(&data, 0)?),
             b'x' => Self::Removed(id()?),
-            b'g' => Self::Group(String::from_utf8(data.into()).ok()?),
+            b'g' => {
+                let name = String::from_utf8(data.into()).ok()?;
+                Taken::decode(&name).map_or(Self::Group(name), Self::Taken)
+            }
             b'w' => Self::Pool(Wire::decode(data)?),
             _ => return None,
         })

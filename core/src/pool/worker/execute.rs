@@ -32,6 +32,7 @@ use super::job::Job;
 use super::observations::verdict;
 use super::run::{Run, SharedRun};
 use super::runner::{Runner, State};
+use super::scheduler::LARGE_BODY_BYTES;
 use crate::pool::reads::unreadable;
 
 /// How much the timers of two languages may differ.
@@ -74,6 +75,9 @@ impl Runner {
         // The engine ends a claim at a task that takes the whole room for suspects.
         state.must_sync |= suspicion.share > 0;
         state.open += 1;
+        if body.len() >= LARGE_BODY_BYTES {
+            state.session.large_bodies.insert(task.head.fence, body.len());
+        }
         // The handler of an earlier run may have stayed in memory without its claim.
         for (_, earlier) in state.runs.range((task.id.clone(), 0)..(task.id.clone(), task.head.fence)) {
             earlier.wakers.next_run.notify_one();

@@ -29,6 +29,7 @@ mod observations;
 mod once;
 mod ordering;
 mod places;
+mod pushes;
 mod records;
 mod report;
 mod resident;

@@ -56,6 +56,7 @@ pub(crate) struct Runner {
     pub(super) state: Mutex<State>,
     /// Wakes the scheduler.
     pub(super) wake: Notify,
+    pub(super) has_pushes: Notify,
     /// Keeps a test's clock from skipping what the scheduler has to do.
     pub(super) busy: Busy,
     pub(super) runtime: Arc<Runtime<SharedRun>>,
@@ -124,7 +125,11 @@ impl PoolSink for Subscriber {
             Notice::Wake(_) | Notice::Members(()) => state.must_sync = true,
             Notice::Standby(_) if state.standby.is_none() => state.standby = Some(time::now() + STANDBY),
             Notice::Due(at) => state.due = state.due.min(*at),
-            Notice::Standby(_) | Notice::Changed(_) => return,
+            Notice::Pushed(pushed) if pushed.worker == state.session.me => {
+                state.session.pushes.push_back((**pushed).clone());
+                runner.has_pushes.notify_one();
+            }
+            Notice::Standby(_) | Notice::Changed(_) | Notice::Pushed(_) => return,
         }
         drop(state);
         runner.wake_scheduler();
@@ -146,6 +151,10 @@ struct Ending(Arc<Runner>);
 
 impl Drop for Ending {
     fn drop(&mut self) {
+        if !self.0.is_closing() {
+            let worker = self.0.state.lock().session.me;
+            self.0.link.withdraw(worker);
+        }
         self.0.runtime.end();
         self.0.runtime.lease.change(|lease, _| lease.revoke());
         self.0.busy.rest(None);
@@ -177,6 +186,7 @@ impl Runner {
             tasks: Tasks::new().ok_or_else(|| shared.closed())?,
             state: Mutex::new(State { due: NEVER, ..State::default() }),
             wake: Notify::new(),
+            has_pushes: Notify::new(),
             busy: Busy::library(),
             waiting_handlers: Semaphore::new(WAITING_HANDLERS_BYTES),
             line_for_places: tokio::sync::Mutex::default(),
@@ -200,6 +210,7 @@ impl Runner {
             biased;
             never = self.keep_lease() => match never {},
             never = self.runtime.drive(|silence| self.follow_silence(silence), || ()) => match never {},
+            never = self.follow_pushes() => match never {},
             () = self.follow_quarantine() => {}
             () = self.work() => drop(self.late_signals.write().await),
             () = self.limit_closing(&mut leaves) => {}

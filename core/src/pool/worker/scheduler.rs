@@ -5,17 +5,21 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::try_join_all;
 use ponos_base::time::{self, Instant};
 use ponos_macros::boxed;
 use ponos_model::backoff::doubled;
 use ponos_model::error::{Error, ErrorKind, Result};
-use ponos_pool_model::pool::command::{Command, Reply, Sync};
+use ponos_pool_model::pool::command::{Command, Reply, Sync, Synced};
+use ponos_pool_model::pool::machine::TASKS_PER_SWEEP;
+use ponos_pool_model::pool::records::Head;
 use ponos_pool_model::pool::store::TASKS_PER_SYNC;
 use ponos_pool_model::pool::task::NEWS;
+use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{NEVER, TaskId, keys};
 
 use super::runner::{Runner, State};
-use crate::pool::shared::accepted;
+use crate::pool::shared::{accepted, fenced};
 
 /// The first and the longest pause after a call that has failed, in milliseconds.
 const BACKOFF: (u64, u64) = (20, 1_000);
@@ -25,6 +29,8 @@ const SECOND_IN_LINE: Duration = Duration::from_millis(350);
 
 /// About the most bytes of the ends in one call.
 const END_BYTES: usize = 1 << 20;
+/// From this size on, the body of a task counts for that.
+pub(super) const LARGE_BODY_BYTES: usize = 4 << 10;
 
 /// Where commits are scarce, how long a worker waits for more ends after it has started several tasks.
 const GATHERING: Duration = Duration::from_millis(2);
@@ -96,8 +102,11 @@ impl Runner {
                     Next::Sync(sync) => self.sync(sync).await,
                     Next::Sweep => self.sweep().await,
                     Next::SweepAndSync(sync) => {
-                        let (swept, synced) = tokio::join!(biased; self.sweep(), self.sync(sync));
-                        synced.and(swept)
+                        // Retention has to keep up with the ends.
+                        let sweeps = sync.ends.len().div_ceil(TASKS_PER_SWEEP).max(1);
+                        let sweeping = try_join_all((0..sweeps).map(|_| self.sweep()));
+                        let (swept, synced) = tokio::join!(biased; sweeping, self.sync(sync));
+                        synced.and(swept).map(drop)
                     }
                     Next::Leave => return Ok(()),
                     Next::Wait(until) => {
@@ -164,8 +173,12 @@ impl Runner {
         Ok(())
     }
 
-    fn next(&self) -> Next {
+    fn next(self: &Arc<Self>) -> Next {
         let (state, now) = (&mut *self.state.lock(), self.pool.shared.engine.now());
+        self.take_pushes(state);
+        if !state.session.pushes.is_empty() {
+            state.session.recover_lost_pushes();
+        }
         let session = &state.session;
         let must_sync = state.must_sync || !state.ends.is_empty() || session.number != session.confirmed;
         if let Some(until) =
@@ -213,49 +226,93 @@ impl Runner {
         Next::Wait(until)
     }
 
+    fn takes_work(&self, state: &State) -> bool {
+        self.runtime.lease.holds() && !state.is_closing && !state.is_stalled
+    }
+
+    /// The number of tasks that it can start now.
+    pub(super) fn room(&self, state: &State) -> usize {
+        let is_open = self.takes_work(state) && !self.pool.shared.quarantine.is_closed();
+        if is_open { self.runtime.with(|calls| calls.room()) } else { 0 }
+    }
+
     fn request(&self, state: &mut State) -> Sync {
         (state.must_sync, state.standby, state.due) = (false, None, NEVER);
         state.is_listed_idle = false;
-        let takes_work = self.runtime.lease.holds() && !state.is_closing && !state.is_stalled;
-        let (room, running) = self.runtime.with(|calls| (calls.room(), calls.admitted()));
-        let room = if takes_work && !self.pool.shared.quarantine.is_closed() { room } else { 0 };
+        let takes_work = self.takes_work(state);
+        let room = self.room(state);
+        let running = self.runtime.with(|calls| calls.admitted());
         let mut bytes = 0;
         let ends = state.ends.iter().take(self.link.tasks_per_sync()).take_while(|end| {
             let fits = bytes < END_BYTES;
-            bytes += end.value.len();
+            bytes += end.value.len() + state.session.large_bodies.get(&end.claim.fence).unwrap_or(&0);
             fits
         });
+        let ends = ends.cloned().collect();
         let session = &mut state.session;
         session.number += 1;
         Sync {
             worker: session.me,
             number: session.number,
             confirmed: session.confirmed,
-            seen: session.last.stamp,
+            seen: session.recovered.unwrap_or(session.last.stamp),
             signalled: session.signalled,
-            recovers: session.number > session.confirmed + 1,
+            recovers: session.number > session.confirmed + 1 || session.recovered.is_some(),
             room: room as u32,
             suspects: state.suspects.room(),
             residents: takes_work,
             running: running as u32,
             weight: self.options.weight,
             profile: session.profile,
-            ends: ends.cloned().collect(),
+            ends,
         }
     }
 
     async fn sync(self: &Arc<Self>, sync: Sync) -> Result<()> {
         let ends = sync.ends.len();
-        let room = sync.room as usize;
-        let shared = &self.pool.shared;
-        let reply = self.apply_once(Command::Sync(sync)).await?;
-        let Reply::Synced(mut synced) = reply else {
-            return Err(Error::internal("the engine has not synced"));
-        };
-        let (state, now) = (&mut *self.state.lock(), shared.engine.now());
-        state.ends.drain(..ends);
+        let Sync { number, room, recovers, .. } = sync;
+        let reply = self.apply_once(Command::Sync(sync)).await;
+        let state = &mut *self.state.lock();
+        self.take_pushes(state);
+        let has_crossed_push = state.session.confirmed >= number;
+        state.must_sync |= reply.is_err();
+        match reply {
+            // The engine has given this number twice, so it has lost the push.
+            Ok(Reply::Synced(_)) if has_crossed_push => return Err(fenced()),
+            Ok(Reply::Synced(synced)) => {
+                // A recovery returns one page of claims, whose size depends on the engine and its release.
+                let last = synced
+                    .claimed
+                    .last()
+                    .filter(|_| recovers && synced.claimed.len() + synced.given_up.len() >= TASKS_PER_SYNC);
+                state.session.recovered = last.and_then(|last| Some(Head::decode(last.head.clone())?.fence));
+                state.is_listed_idle = synced.claimed.len() < room as usize;
+                self.accept(state, number, synced);
+            }
+            // The sync was applied behind a push, and its reply was pushed too.
+            Ok(Reply::Done(())) if state.session.confirmed > number => {}
+            Ok(Reply::Done(())) => state.session.recover_lost_pushes(),
+            Ok(_) => return Err(Error::internal("the engine has not synced")),
+            Err(error) if error.kind() == ErrorKind::Conflict => {
+                if !has_crossed_push {
+                    state.session.recover_lost_pushes();
+                }
+                return Ok(());
+            }
+            Err(error) => return Err(error),
+        }
+        for end in state.ends.drain(..ends) {
+            state.session.large_bodies.remove(&end.claim.fence);
+        }
+        if ends > 0 {
+            self.plan_sweep(&mut state.session, ends, self.pool.shared.engine.now());
+        }
+        Ok(())
+    }
+
+    /// Takes in the reply to the sync with this number.
+    pub(super) fn accept(self: &Arc<Self>, state: &mut State, number: u64, mut synced: Synced) {
         (state.must_sync, state.due) = (state.must_sync || synced.more, state.due.min(synced.due));
-        state.is_listed_idle = synced.claimed.len() < room;
         let is_batch = synced.claimed.len() > 1;
         std::mem::take(&mut synced.claimed).into_iter().for_each(|claimed| self.start(state, claimed));
         if is_batch {
@@ -270,15 +327,16 @@ impl Runner {
             }
         }
         let session = &mut state.session;
-        (session.confirmed, session.signalled) = (session.number, session.signalled.max(synced.signalled));
+        session.number = number;
+        session.confirmed = number;
+        session.signalled = session.signalled.max(synced.signalled);
         session.gathers_until = (is_batch && self.are_commits_scarce()).then(|| time::now() + GATHERING);
         let routed = session.last.routed;
         self.do_chores(state, &mut synced, routed);
         let before = std::mem::replace(&mut state.session.last, synced);
         let last = &state.session.last;
-        if ends > 0 || last.done > before.done || last.dead > before.dead {
-            self.plan_sweep(&mut state.session, ends, now);
+        if last.done > before.done || last.dead > before.dead {
+            self.plan_sweep(&mut state.session, 0, self.pool.shared.engine.now());
         }
-        Ok(())
     }
 }

@@ -1,8 +1,10 @@
 //! What a worker remembers between its syncs.
 
+use std::collections::{BTreeMap, VecDeque};
+
 use ponos_base::time::Instant;
 use ponos_pool_model::pool::WorkerId;
-use ponos_pool_model::pool::command::Synced;
+use ponos_pool_model::pool::command::{MAX_UNCONFIRMED_PUSHES, Pushed, Synced};
 use ponos_pool_model::pool::records::{self, Header};
 
 /// What a worker knows of its current membership.
@@ -18,6 +20,12 @@ pub(super) struct Session {
     pub(super) number: u64,
     pub(super) confirmed: u64,
     pub(super) signalled: u64,
+    /// The [pushed replies](super::pushes) that it has not taken yet.
+    pub(super) pushes: VecDeque<Pushed>,
+    /// The fence of the last recovered claim, while there may be more.
+    pub(super) recovered: Option<u64>,
+    /// The sizes of its claims with large bodies, by fence. The end of a task copies its body to the archive.
+    pub(super) large_bodies: BTreeMap<u64, usize>,
     /// The last reply, without its lists.
     pub(super) last: Synced,
     /// Its [profile](records::Member::profile).
@@ -43,6 +51,19 @@ pub(super) struct Session {
 impl Session {
     pub(super) fn new(me: WorkerId, member: records::Member) -> Self {
         Self { me, profile: member.profile(), member, ..Self::default() }
+    }
+
+    /// The pushed reply that is next in order. A recovery returns the same claims, so none is taken once that has begun.
+    pub(super) fn next_push(&mut self) -> Option<Pushed> {
+        self.pushes.retain(|pushed| pushed.number > self.confirmed);
+        let next = self.confirmed + 1;
+        self.pushes.pop_front_if(|pushed| pushed.number == next && self.number <= next)
+    }
+
+    /// Makes the next sync a recovery, with a number that no push has taken.
+    pub(super) fn recover_lost_pushes(&mut self) {
+        self.pushes.clear();
+        self.number += MAX_UNCONFIRMED_PUSHES as u64;
     }
 
     /// Whether a sync would bring nothing new.

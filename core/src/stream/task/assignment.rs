@@ -19,6 +19,8 @@ impl Task {
     #[boxed]
     pub(super) async fn refresh_group(&mut self) -> Result<Turn> {
         (self.look, self.handing_on) = (false, false);
+        // An edit may have set the cursor back since.
+        self.seat.lock().taken = None;
         let reading = self.membership.state();
         let Some(group) = time::within(self.shared.deadline(), "looking at the group", reading).await? else {
             return Ok(Turn::Fenced);
@@ -31,6 +33,7 @@ impl Task {
         self.judge_members(&group).await?;
         self.follow_edits(group.control());
         self.alone = group.members().len() == 1;
+        self.take_seat(&group);
         if std::mem::take(&mut self.is_new) && !self.alone {
             self.hold_back().await;
         }

@@ -61,10 +61,12 @@ impl Task {
         let is_closed = suspects.is_empty() && self.shared.quarantine.is_closed();
         self.is_refused |= is_closed;
         if self.is_paused || is_closed {
+            self.seat.lock().waiting = None;
             self.gathered = u64::MAX; // no timer for events that become due
             return Ok(Turn::Idle);
         }
         let room = self.buffer.with(|held| held.consumer.wants());
+        let room_for_new = if self.leaves_new_events_to_others(room) { 0 } else { room };
         // With order, what lies ready may all wait for one that came back: that one must always find room.
         let room_again = if self.settings.lanes().is_some() { PAGE } else { room };
         let mut claim = Claim::default();
@@ -72,7 +74,7 @@ impl Task {
             self.gather_waiting(suspects, room_again.min(1), &mut claim).await?;
         } else {
             self.gather_waiting(suspects, room_again, &mut claim).await?;
-            self.gather_fresh(room.saturating_sub(claim.events.len()), &mut claim).await?;
+            self.gather_fresh(room_for_new.saturating_sub(claim.events.len()), &mut claim).await?;
         }
         let lanes: Vec<Taking> = claim.lanes.values().filter(|taking| taking.is_some()).cloned().collect();
         if lanes.is_empty() {
@@ -81,7 +83,9 @@ impl Task {
         if let Some(until) = self.early_until(&claim).filter(|_| self.has_no_rival()) {
             return self.take_at_once(lanes, claim, until).await;
         }
+        let asked = time::awake();
         let answer = self.apply(Request::Take(lanes)).await?;
+        self.note_request_time(time::awake() - asked);
         self.taken(answer, claim).await
     }
 

@@ -2,6 +2,7 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -52,6 +53,7 @@ impl Listener {
             (Self::Stream { sink, .. }, Event::Due(due)) => sink.upgrade()?.delayed(*due),
             (Self::Stream { sink, .. }, Event::Removed(id)) => sink.upgrade()?.removed(*id),
             (Self::Stream { sink, .. }, Event::Group(name)) => sink.upgrade()?.group_changed(name),
+            (Self::Stream { sink, .. }, Event::Taken(taken)) => sink.upgrade()?.taken(taken),
             (Self::Pool { sink, topics }, Event::Pool(notice)) if topics.contains(&Topic::of(notice)) => {
                 sink.upgrade()?.notice(notice);
             }
@@ -187,6 +189,20 @@ impl Hub {
         streams
     }
 
+    fn sinks_of_stream(&self, channel: Channel) -> Vec<Arc<dyn StreamSink>> {
+        let all = self.listeners.lock();
+        let listeners = all
+            .by_object
+            .iter()
+            .filter(|(key, _)| Channel::of_object(key) == channel)
+            .flat_map(|(_, listeners)| listeners);
+        let sinks = listeners.filter_map(|(_, listener)| match listener {
+            Listener::Stream { sink, listens: true } => sink.upgrade(),
+            _ => None,
+        });
+        sinks.collect()
+    }
+
     pub(super) fn address(&self, waits: oneshot::Sender<Bytes>) -> Address {
         self.has_asked.store(true, Ordering::SeqCst);
         self.mailbox.address(&self.mailbox_name(), waits)
@@ -261,5 +277,22 @@ impl Subscriber for Hub {
 
     fn is_listening(&self) -> bool {
         self.has_asked.load(Ordering::SeqCst) || self.listeners.lock().listening > 0
+    }
+
+    fn awaits_results(&self) -> bool {
+        let awaits = |listener: &Listener| matches!(listener, Listener::Pool { topics, .. } if topics.contains(&Topic::Callers));
+        self.listeners.lock().by_object.values().flatten().any(|(_, listener)| awaits(listener))
+    }
+
+    fn group_delays(&self, stream: Channel, last: u64) -> Option<Vec<(u64, Duration)>> {
+        let mut delays = Vec::new();
+        for sink in self.sinks_of_stream(stream) {
+            delays.extend(sink.group_delays(last)?);
+        }
+        Some(delays)
+    }
+
+    fn awaits_taken(&self, stream: Channel) -> bool {
+        self.sinks_of_stream(stream).iter().any(|sink| sink.awaits_taken())
     }
 }

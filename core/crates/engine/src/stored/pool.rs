@@ -121,6 +121,12 @@ impl PoolEngine for StoredPool {
         self.handle.store.apply(machine::Command::RenewWorker(self.handle.object.clone(), worker, beat))
     }
 
+    fn withdraw(&self, worker: WorkerId) {
+        if self.handle.store.backend.is_remote() {
+            drop(self.renew(worker, machine::Command::LAST_BEAT));
+        }
+    }
+
     fn heartbeats(&self) -> Reply<'_, Vec<(WorkerId, u64)>> {
         self.handle.read(pool::heartbeats)
     }

@@ -209,6 +209,13 @@ impl Request {
         }
     }
 
+    /// The new cursor, if it takes new events.
+    #[must_use]
+    pub fn taken_up_to(&self) -> Option<u64> {
+        let Self::Take(lanes) = self else { return None };
+        lanes.iter().filter(|taking| taking.to > taking.from).map(|taking| taking.to).max()
+    }
+
     /// Whether other consumers may have something to do because of it.
     #[must_use]
     pub fn concerns_others(&self) -> bool {

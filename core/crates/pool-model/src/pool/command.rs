@@ -12,6 +12,9 @@ use super::store::Table;
 use super::wire::{codes, structs, tagged};
 use super::{TaskId, WorkerId};
 
+/// The most [`Pushed`] replies by which an engine may be ahead of a worker.
+pub const MAX_UNCONFIRMED_PUSHES: usize = 64;
+
 tagged! {
     /// A change of a pool.
     pub enum Command {
@@ -357,6 +360,18 @@ structs! {
         pub given_up: Vec<TaskId>,
     }
 
+    /// The reply to a sync that an engine has made for a worker.
+    pub struct Pushed {
+        /// The worker.
+        pub worker: WorkerId,
+        /// See [`Sync::number`].
+        pub number: u64,
+        /// See [`Sync::room`].
+        pub room: u32,
+        /// The reply.
+        pub synced: Synced,
+    }
+
     /// The reply to [`Command::Sweep`].
     pub struct Swept {
         /// When there is more to do.
@@ -615,6 +630,8 @@ tagged! {
         Due(u64) = 4,
         /// To callers that wait: a task has ended, or reported progress.
         Changed(TaskId) = 5,
+        /// To one worker, in place of a wake-up. The machine itself never sends this.
+        Pushed(Box<Pushed>) = 6,
     }
 }
 

@@ -5,7 +5,7 @@
 //! worker, or one of them was woken. The work of a step is bounded; what is left over gets a timer.
 //! Relies on: the engine applies one step at a time, and some worker syncs when a timer is due.
 //!
-//! Each file here has a twin with its name in `lua/pool`. A test compares their replies and stored bytes.
+//! Each file with rules has a twin with its name in `lua/pool`. A test compares their replies and stored bytes.
 
 mod add;
 mod archive;
@@ -13,6 +13,7 @@ mod checkpoints;
 mod children;
 mod claim;
 mod compensation;
+mod counts;
 mod dead_letters;
 mod ends;
 mod followers;
@@ -24,6 +25,7 @@ mod merge;
 mod moves;
 mod names;
 mod operator;
+mod prefetch;
 mod residents;
 mod retention;
 mod schedules;
@@ -34,6 +36,7 @@ mod workers;
 
 use bytes::Bytes;
 
+use self::counts::Counts;
 pub use self::ends::resident_pause;
 pub use self::merge::FEW_CLASSES;
 pub use self::retention::TASKS_PER_SWEEP;
@@ -43,7 +46,7 @@ use super::keys::{self, Fields, Key, Timer};
 use super::records::{Extension, Header, Session, State, Task};
 use super::store::{Store, Table};
 use super::wire::Wire;
-use super::{BASE_FORMAT, FORMAT, NEVER};
+use super::{BASE_FORMAT, FORMAT, NEVER, WorkerId};
 
 /// How long after a write of 0.2.0 a call may shut that release out, if it cannot work without format 4.
 pub const UPGRADE_DELAY_MS: u64 = 60_000;
@@ -73,6 +76,14 @@ pub fn admit(store: &mut dyn Store, now: u64, add: &Add) -> Applied {
     step(store, now, &[add], |machine, add| machine.admit_committed(add))
 }
 
+/// Reads the rows that a worker's next claims will probably read, so that a store with a cache can load them together. It writes nothing.
+pub fn prefetch(store: &mut dyn Store, now: u64, worker: WorkerId) {
+    step(store, now, &[worker], |machine, worker| {
+        machine.prefetch(*worker);
+        DONE
+    });
+}
+
 fn step<T>(
     store: &mut dyn Store,
     now: u64,
@@ -98,6 +109,7 @@ fn step<T>(
         header,
         extension: extension.clone(),
         notices: Vec::new(),
+        counts: Counts::default(),
         touched: Vec::new(),
         freed: Vec::new(),
         reserved: Vec::new(),
@@ -107,6 +119,7 @@ fn step<T>(
     let replies = commands.iter().map(|command| run(&mut machine, command)).collect();
     machine.release_freed();
     machine.wake_touched();
+    machine.save_counts();
     if machine.header.due < before.due {
         machine.notices.push(Notice::Due(machine.header.due));
     }
@@ -126,6 +139,7 @@ struct Machine<'a> {
     header: Header,
     extension: Extension,
     notices: Vec<Notice>,
+    counts: Counts,
     /// Classes that may have a task to start.
     touched: Vec<Key>,
     /// Limits that may allow a start again.
@@ -143,7 +157,11 @@ impl Machine<'_> {
         match command {
             Command::Open(open) => self.open(open),
             _ if self.header.format == 0 => Reply::Closed(()),
-            Command::Import(import) => self.import(import),
+            Command::Import(import) => {
+                // It may write accounts itself.
+                self.save_counts();
+                self.import(import)
+            }
             Command::Migrated(()) => {
                 self.header.migrating = false;
                 DONE

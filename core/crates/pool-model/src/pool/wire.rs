@@ -48,9 +48,15 @@ pub trait Wire: Sized {
 
     /// The value as bytes.
     fn encode(&self) -> Bytes {
-        let mut out = Vec::with_capacity(128);
+        const SMALL_RECORD_BYTES: usize = 256;
+        let mut out = Vec::with_capacity(SMALL_RECORD_BYTES);
         self.write(&mut out);
-        out.into_boxed_slice().into()
+        // Shrinking a small buffer would leave a fragment on the heap each time.
+        if out.len() <= SMALL_RECORD_BYTES {
+            Bytes::copy_from_slice(&out)
+        } else {
+            out.into_boxed_slice().into()
+        }
     }
 
     /// The value at the front of these bytes.

@@ -1,12 +1,14 @@
 -- Tables that come from elsewhere: from a dump, by logical replication, or from another run of the server.
 -- They are examined before each use, until a commit has adopted them.
 
--- "here" if they were adopted in this run, "restarted" if in another one, and "copied" if they are new or were loaded row by row.
 -- The mark has the run and the id of its own transaction. Its copy is written by another transaction.
+CREATE FUNCTION ponos.mark(run bigint, writer xid) RETURNS bytea LANGUAGE sql IMMUTABLE RETURN int8send(run) || xidsend(writer);
+
+-- "here" if they were adopted in this run, "restarted" if in another one, and "copied" if they are new or were loaded row by row.
 CREATE FUNCTION ponos.origin() RETURNS text LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN coalesce(
-        (SELECT CASE WHEN value = int8send(ponos.run()) || xidsend(xmin) THEN 'here' WHEN substr(value, 9) = xidsend(xmin) THEN 'restarted' END
+        (SELECT CASE WHEN value = ponos.mark(ponos.run(), xmin) THEN 'here' WHEN substr(value, 9) = xidsend(xmin) THEN 'restarted' END
             FROM ponos.rows WHERE tbl = -1),
         'copied');
 END $$;
@@ -66,7 +68,7 @@ END $$;
 -- Marks the tables as those of this run. The marks have fixed keys, so a dump that is loaded into used tables fails, and mixes nothing.
 CREATE FUNCTION ponos.adopt() RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
-    mark bytea := int8send(ponos.run()) || xidsend(pg_current_xact_id()::xid);
+    mark bytea := ponos.mark(ponos.run(), pg_current_xact_id()::xid);
 BEGIN
     IF ponos.is_open_to_all() AND EXISTS (SELECT FROM ponos.commits WHERE run = ponos.run() AND abs(ponos.clock() - stored_time) > 2000) THEN
         PERFORM ponos.revoke_blanket_rights('{}');

@@ -27,68 +27,55 @@ BEGIN
     cursor := WHOLE_INBOX;
 END $$;
 
--- Notifications only save time. One stalled listener can fill their queue, and then they would fail their transactions.
-CREATE FUNCTION ponos.announce(message text) RETURNS void LANGUAGE plpgsql AS $$
-BEGIN
-    PERFORM pg_catalog.pg_notify('CHANNEL', message) WHERE pg_catalog.pg_notification_queue_usage() < 0.5;
-END $$;
-
 -- Changes whenever commits may be lost: at a restart, a failover, a restore and a TRUNCATE.
 CREATE FUNCTION ponos.run() RETURNS bigint LANGUAGE sql STABLE
 RETURN (date_part('epoch', pg_postmaster_start_time()) * 1e6)::bigint
     # abs(hashtext(pg_relation_filepath('ponos.commits'::regclass))::bigint);
-
--- The first request that waits. "+ 0" keeps the planner from walking the primary key over dead rows.
-CREATE FUNCTION ponos.first_request(cursor bigint[]) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN least(
-        cursor[3],
-        (SELECT min(id + 0) FROM ponos.inbox WHERE xid >= cursor[1]),
-        (SELECT min(id + 0) FROM ponos.inbox WHERE xid = ANY (cursor[4:])));
-END $$;
-
-CREATE FUNCTION ponos.submit_batch(batch bytea) RETURNS void LANGUAGE plpgsql AS_OWNER IMPATIENT BY_ONE_KEY AS $$
-BEGIN
-    IF ponos.origin() <> 'here' THEN
-        PERFORM ponos.prepare_for_writes();
-    END IF;
-    -- A notification takes a lock of the whole server until its transaction has ended, so that must not wait for the disk.
-    PERFORM set_config('synchronous_commit', 'off', true), ponos.announce('');
-    INSERT INTO ponos.batches (data) VALUES (batch);
-END $$;
 
 -- Gives rows of several sorts: "m" a message, "b" a batch, "r" a request, "o" an object with more requests, "c" the cursor behind
 -- those, and at last "h", the head.
 CREATE FUNCTION ponos.poll(known bigint, known_token bigint, client bigint, channels bigint[], patience bigint)
 RETURNS TABLE (sort "char", numbers bigint[], note text, data bytea) LANGUAGE plpgsql STABLE AS_OWNER IMPATIENT BY_KEYS AS $$
 DECLARE
-    head record := ponos.head();
     now bigint := ponos.clock();
+    this_run bigint := ponos.run();
+    head record;
     age bigint;
+    lead bigint := 0;
+    -- The last commit whose messages were read, unless that is the head.
     reached bigint;
     reached_token bigint;
     -- 0 whole, 1 trimmed, 2 forked
     continuity bigint := 0;
-    has_requests boolean := false;
+    -- 1 for each that holds: requests wait, the server is busy, a long poll can wait, nobody waits for results.
+    has_requests integer := 0;
+    is_busy integer := 0;
+    can_wait integer := 0;
+    has_no_waiters integer := 0;
     item record;
     bytes bigint := 0;
     last bigint;
 BEGIN
-    age := abs(now - head.stored_time);
-    reached := head.number;
-    reached_token := head.token;
-    IF known IS NOT NULL AND (known <> head.number OR known_token <> head.token) THEN
-        continuity := coalesce(
-            (SELECT CASE WHEN token = known_token THEN 0 ELSE 2 END FROM ponos.commits WHERE number = known),
-            CASE WHEN known = 0 THEN 1 END,
-            CASE WHEN known_token >> 32 = head.token >> 32 AND known < head.number THEN 1 END,
-            (SELECT 1 FROM ponos.eras WHERE era = known_token >> 32 AND known <= last_commit),
-            2);
+    -- The usual case of head(), without two calls that would take a third of this one's time.
+    SELECT c.number, c.token, c.applier, c.machine_time, c.stored_time, c.oldest_kept, c.cursor INTO head FROM ponos.commits c
+    WHERE (SELECT value = ponos.mark(this_run, xmin) FROM ponos.rows WHERE tbl = -1) ORDER BY c.number DESC LIMIT 1;
+    IF NOT FOUND THEN
+        head := ponos.head();
     END IF;
-    IF known < head.number AND continuity <> 2 THEN
+    age := abs(now - head.stored_time);
+    IF known <> head.number OR known_token <> head.token THEN
+        SELECT CASE WHEN token = known_token THEN 0 ELSE 2 END INTO continuity FROM ponos.commits WHERE number = known;
+        IF NOT FOUND THEN
+            continuity := coalesce(
+                CASE WHEN known = 0 THEN 1 END,
+                CASE WHEN known_token >> 32 = head.token >> 32 AND known < head.number THEN 1 END,
+                (SELECT 1 FROM ponos.eras WHERE era = known_token >> 32 AND known <= last_commit),
+                2);
+        END IF;
+        sort := 'm';
         FOR item IN
             SELECT m.number, m.channel, m.data FROM ponos.messages m
-            WHERE m.number > greatest(known, head.oldest_kept - 1) AND m.channel = ANY (channels) ORDER BY m.number
+            WHERE continuity <> 2 AND m.number > greatest(known, head.oldest_kept - 1) AND m.channel = ANY (channels) ORDER BY m.number
         LOOP
             IF bytes >= 8388608 AND item.number > last THEN
                 SELECT number, token INTO reached, reached_token FROM ponos.commits WHERE number = last;
@@ -96,81 +83,32 @@ BEGIN
             END IF;
             last := item.number;
             bytes := bytes + length(item.data);
-            sort := 'm';
             numbers := ARRAY[item.channel];
             data := item.data;
             RETURN NEXT;
         END LOOP;
+        data := NULL;
     END IF;
-    IF head.applier = client OR (patience IS NOT NULL AND (head.applier = 0 OR age >= patience)) THEN
+    IF head.applier = client THEN
+        has_no_waiters := (NOT ponos.is_awaited(RESULTS_LOCK))::integer;
         RETURN QUERY SELECT * FROM ponos.read_inbox(head.cursor);
+    ELSE
+        can_wait := ponos.can_wait(head.token, age)::integer;
+        IF head.applier = 0 OR age >= least(100, patience) THEN
+            is_busy := (age < MAX_BUSY_MS AND ponos.is_locked(BUSY_LOCK))::integer;
+            has_requests := (ponos.first_request(head.cursor) IS NOT NULL)::integer;
+            IF patience IS NOT NULL AND (head.applier = 0 OR patience = 0 OR (age >= patience AND is_busy = 0)) THEN
+                RETURN QUERY SELECT * FROM ponos.read_inbox(head.cursor);
+            END IF;
+        END IF;
     END IF;
-    IF head.applier <> client AND (head.applier = 0 OR age >= 100) THEN
-        has_requests := ponos.first_request(head.cursor) IS NOT NULL;
+    IF head.machine_time > now THEN
+        lead := ponos.store_time(head.machine_time, head.stored_time, now) - now;
     END IF;
     sort := 'h';
-    numbers := ARRAY[ponos.store_time(head.machine_time, head.stored_time, now), ponos.run(), head.number, head.token, head.applier,
-        head.machine_time, age, reached, reached_token, continuity, has_requests::integer, pg_backend_pid(),
-        ponos.store_time(head.machine_time, head.stored_time, now) - now];
-    data := NULL;
-    RETURN NEXT;
-END $$;
-
--- A page of each inbox. Rows are found by the snapshot of the last read, so a transaction that stays open holds up no other.
-CREATE FUNCTION ponos.read_inbox(cursor bigint[])
-RETURNS TABLE (sort "char", numbers bigint[], note text, data bytea) LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    snapshot text[] := string_to_array(pg_current_snapshot()::text, ':');
-    first bigint := least(cursor[1], cursor[2], (SELECT min(id + 0) FROM ponos.batches WHERE id = ANY (cursor[4:])));
-    unread_batch bigint;
-    unread_request bigint;
-    item record;
-    room bigint := 4194304;
-BEGIN
-    sort := 'b';
-    FOR item IN SELECT b.id, b.data FROM ponos.batches b WHERE b.id >= first ORDER BY b.id LOOP
-        IF room <= 0 THEN
-            unread_batch := item.id;
-            EXIT;
-        END IF;
-        -- A command is far more work than its bytes show.
-        room := room - least(length(item.data) * 16, 1048576 + length(item.data));
-        numbers := ARRAY[item.id];
-        data := item.data;
-        RETURN NEXT;
-    END LOOP;
-    first := ponos.first_request(cursor);
-    IF first IS NOT NULL THEN
-        sort := 'r';
-        room := 4194304;
-        FOR item IN SELECT r.id, r.fields, r.data FROM ponos.inbox r WHERE r.id >= first ORDER BY r.id LOOP
-            IF room <= 0 THEN
-                unread_request := item.id;
-                EXIT;
-            END IF;
-            room := room - 8192 - length(item.data);
-            numbers := ARRAY[item.id];
-            note := item.fields::text;
-            data := item.data;
-            RETURN NEXT;
-        END LOOP;
-    END IF;
-    IF unread_request IS NOT NULL THEN
-        sort := 'o';
-        data := '';
-        LOOP
-            data := (SELECT r.object FROM ponos.inbox r WHERE r.object > read_inbox.data ORDER BY r.object LIMIT 1);
-            EXIT WHEN data IS NULL;
-            IF (SELECT r.id FROM ponos.inbox r WHERE r.object <= read_inbox.data AND r.object >= read_inbox.data
-                ORDER BY r.object DESC, r.id DESC LIMIT 1) >= unread_request
-            THEN
-                RETURN NEXT;
-            END IF;
-        END LOOP;
-    END IF;
-    sort := 'c';
-    note := ponos.run() || ' ' || (ARRAY[snapshot[2]::bigint, unread_batch, unread_request] || string_to_array(snapshot[3], ',')::bigint[])::text;
-    data := NULL;
+    numbers := ARRAY[now + lead, this_run, head.number, head.token, head.applier, head.machine_time, age, coalesce(reached, head.number),
+        coalesce(reached_token, head.token), continuity, has_requests, pg_backend_pid(), lead, is_busy, (head.cursor[2] IS NOT NULL)::integer,
+        can_wait, has_no_waiters, greatest(0, date_part('epoch', clock_timestamp() - statement_timestamp()) * 1e6)::bigint];
     RETURN NEXT;
 END $$;
 
@@ -184,10 +122,12 @@ RETURNS boolean LANGUAGE plpgsql AS_OWNER IMPATIENT BY_KEYS AS $$
 DECLARE
     previous record;
     now bigint := ponos.clock();
+    this_run bigint := ponos.run();
     is_adopted boolean := ponos.origin() = 'here';
     oldest bigint;
     unread bigint[];
     time_of_store bigint;
+    is_marked_busy boolean := pg_try_advisory_xact_lock(BUSY_LOCK);
 BEGIN
     IF NOT is_adopted THEN
         PERFORM ponos.prepare_for_writes();
@@ -209,7 +149,7 @@ BEGIN
     END IF;
     IF NOT is_adopted THEN
         unread := WHOLE_INBOX;
-    ELSIF split_part(new_cursor, ' ', 1) = ponos.run()::text THEN
+    ELSIF split_part(new_cursor, ' ', 1) = this_run::text THEN
         unread := split_part(new_cursor, ' ', 2)::bigint[];
         -- The crash of a session keeps the run, and ids of transactions above the last flushed one are then given again.
         unread[1] := least(unread[1], pg_current_xact_id()::text::bigint - age(previous.xmin));
@@ -219,7 +159,7 @@ BEGIN
     time_of_store := ponos.store_time(previous.machine_time, previous.stored_time, now);
     -- This fails while a restore has dropped the key.
     INSERT INTO ponos.commits
-    VALUES (known + 1, new_token, next_applier, greatest(new_time, nullif(time_of_store, now)), now, ponos.run(), least(oldest, known), unread)
+    VALUES (known + 1, new_token, next_applier, greatest(new_time, nullif(time_of_store, now)), now, this_run, least(oldest, known), unread)
     ON CONFLICT (number) DO NOTHING;
     IF NOT FOUND THEN
         RETURN false;
@@ -272,14 +212,38 @@ END $$;
 -- Calls write_commit, and commits without another message of the client. So one that is cut off cannot keep the next commit's number.
 CREATE PROCEDURE ponos.store_commit(
     integer, bigint, bigint, bigint, bigint, bigint, text, bigint[], bytea[], bytea[], bigint[], bigint[], bytea[], bytea[], bytea[],
-    bigint[], bytea[], bigint[], bigint[], text[], announcement text, INOUT is_stored boolean DEFAULT NULL)
+    bigint[], bytea[], bigint[], bigint[], text[], announcement text, is_needed boolean, recipients bigint[], closes_gate boolean,
+    INOUT is_stored boolean DEFAULT NULL)
 LANGUAGE plpgsql AS $$
+DECLARE
+    recipient bigint;
+    old_gate text := current_setting('ponos_session.gate', true);
+    new_gate text := '';
+    ignored text;
 BEGIN
+    is_stored := false;
+    FOREACH recipient IN ARRAY recipients LOOP
+        -- The sessions of a client share this lock, so it is free if that process has ended.
+        IF pg_try_advisory_lock(recipient) THEN
+            ignored := pg_advisory_unlock(recipient);
+            RETURN;
+        END IF;
+    END LOOP;
     is_stored := ponos.write_commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20);
+    -- At a stricter level COMMIT can fail, which would leave the lock behind.
+    IF is_stored AND closes_gate AND current_setting('transaction_isolation') = 'read committed' THEN
+        new_gate := CASE WHEN pg_try_advisory_lock(GATE_LOCKS, $4::bit(32)::integer) THEN $4::bit(32)::integer::text ELSE '' END;
+    END IF;
+    IF new_gate <> '' OR old_gate <> '' THEN
+        ignored := set_config('ponos_session.gate', new_gate, false);
+    END IF;
     COMMIT;
+    IF old_gate <> '' THEN
+        ignored := pg_advisory_unlock(GATE_LOCKS, old_gate::integer);
+    END IF;
     -- In a transaction of its own, which does not wait for the disk.
-    IF is_stored AND announcement IS NOT NULL THEN
-        PERFORM ponos.announce(announcement);
+    IF is_stored AND announcement IS NOT NULL AND (is_needed OR ponos.is_awaited(RESULTS_LOCK)) THEN
+        ignored := ponos.announce(announcement);
     END IF;
 END $$;
 
@@ -323,6 +287,10 @@ DECLARE
     count bigint;
     bytes bigint;
 BEGIN
+    -- Only the applier asks like this.
+    IF vacancy IS NULL AND cardinality(modes) > 0 THEN
+        PERFORM pg_try_advisory_xact_lock(BUSY_LOCK);
+    END IF;
     IF vacancy IS NOT NULL AND (head.applier = 0 OR abs(now - head.stored_time) >= vacancy) THEN
         first := ponos.first_request(head.cursor);
     END IF;

@@ -39,8 +39,9 @@ END $$;
 CREATE FUNCTION ponos.grant_to(role name, rights text) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     of_producers text[] := '{enqueue,publish,signal,submit,once,once_per_task}';
-    of_readers text[] := '{check_format,poll,read_rows,facts,doubtful_skip,number_at,name_end,text_of,name_at,payload_of}';
-    of_workers text[] := '{submit_batch,write_commit,store_commit,announce,wait_for_replica,retry_refused,discard_refused}';
+    of_readers text[] := '{check_format,poll,long_poll,read_rows,facts,doubtful_skip,number_at,name_end,text_of,name_at,payload_of}';
+    of_workers text[] := '{submit_batch,submit_batch_with_flags,add_batch,write_commit,store_commit,announce,is_locked,is_awaited,
+        wait_for_replica,retry_refused,discard_refused}';
     routines text[] := CASE rights
         WHEN 'producer' THEN of_producers WHEN 'reader' THEN of_readers WHEN 'worker' THEN of_producers || of_readers || of_workers END;
     routine text;

@@ -41,7 +41,8 @@ LOOP
 END LOOP;
 FOR item IN SELECT pair.added, CASE WHEN acl.grantee = 0 THEN 'PUBLIC' ELSE acl.grantee::regrole::text END AS grantee
     FROM (VALUES ('once', 'once_per_task'), ('facts', 'doubtful_skip'), ('write_commit', 'store_commit'), ('write_commit', 'announce'),
-        ('write_commit', 'wait_for_replica')) pair (model, added), pg_catalog.pg_proc p, aclexplode(p.proacl) acl
+        ('write_commit', 'wait_for_replica'), ('write_commit', 'submit_batch_with_flags'), ('write_commit', 'add_batch'), ('write_commit', 'is_locked'),
+        ('write_commit', 'is_awaited'), ('poll', 'long_poll')) pair (model, added), pg_catalog.pg_proc p, aclexplode(p.proacl) acl
     WHERE p.pronamespace = 'SCHEMA_NAME'::regnamespace AND p.proname = pair.model
 LOOP
     EXECUTE concat('GRANT EXECUTE ON ROUTINE ponos.', item.added, ' TO ', item.grantee);

@@ -1,7 +1,8 @@
 -- Changes parts of a group if their versions are those that the caller knows.
 --
 -- KEYS: info, the group, its consumers. ARGV: channel, name, first generation of the life, up to which event all is
--- settled, whether to notify the others, a consumer that goes and the count that it must have, the generation and number up
+-- settled, what to tell the others ('1' for a change, a notice of taken events, or ''),
+-- a consumer that goes and the count that it must have, the generation and number up
 -- to which events are taken, or '', the number of parts, then each: its field and the version it must have; then the new
 -- values, '' for none. Returns 1; -1 if the group is gone; 2 if the consumer that should be dead has sent a heartbeat; 3 if
 -- the events to be taken are of a history that was lost; else 0, the fields of the group and its consumers.
@@ -37,5 +38,9 @@ local function commit()
   end
   if goes ~= '' then redis.call('ZREM', leases, goes) end
   redis.call('HSET', info, ARGV[2], ARGV[4])
-  if ARGV[5] == '1' then tell_change(leases, ARGV[1], ARGV[2]) end
+  if ARGV[5] == '1' then
+    tell_change(leases, ARGV[1], ARGV[2])
+  elseif ARGV[5] ~= '' then
+    redis.pcall('PUBLISH', ARGV[1], 'g' .. ARGV[5])
+  end
 end

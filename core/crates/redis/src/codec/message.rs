@@ -14,6 +14,7 @@ use ponos_model::error::Result;
 use ponos_model::format;
 use ponos_model::policy::PolicyRecord;
 use ponos_model::stream::record::EventId;
+use ponos_model::stream::rotation::Taken;
 use ponos_store::records::batch::{HEAD, STREAM_HEAD, batch, last};
 use ponos_store::records::{corrupt, u64_at};
 
@@ -38,7 +39,10 @@ pub(crate) fn tell(sinks: &[Arc<dyn StreamSink>], message: &Bytes) -> Result<()>
         }
         Some(b'g') => {
             let name = std::str::from_utf8(&message[1..]).map_err(|_| corrupt("a group's name"))?;
-            sinks.iter().for_each(|sink| sink.group_changed(name));
+            match Taken::decode(name) {
+                Some(taken) => sinks.iter().for_each(|sink| sink.taken(&taken)),
+                None => sinks.iter().for_each(|sink| sink.group_changed(name)),
+            }
         }
         Some(b'd') => sinks.iter().for_each(|sink| sink.grown(EventId::default())),
         _ => return Err(corrupt("a message of an unknown kind")),

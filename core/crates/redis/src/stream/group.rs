@@ -15,6 +15,8 @@ use ponos_engine::Reply;
 use ponos_engine::stream::{Beat, GroupEngine, StreamSink};
 use ponos_model::error::Result;
 use ponos_model::stream::group::{Answer, ConsumerId, Group, Part, Place, Request};
+use ponos_model::stream::record::EventId;
+use ponos_model::stream::rotation::Taken;
 use ponos_store::records;
 use tokio::sync::RwLock;
 
@@ -189,7 +191,13 @@ impl RedisGroup {
         args.push(&self.name);
         args.push_number(self.generation);
         args.push_number(group.floor());
-        args.push(if request.concerns_others() { "1" } else { "" });
+        let generation = self.sink.upgrade().map_or(0, |sink| sink.last().generation);
+        match request.taken_up_to().filter(|_| !self.owned && group.members().len() > 1) {
+            Some(seq) => {
+                args.push(Taken { group: self.name.clone(), last: EventId { generation, seq } }.encode());
+            }
+            None => args.push(if request.concerns_others() { "1" } else { "" }),
+        }
         let (goes, count) = match request {
             Request::Leave => (records::group::name(self.consumer), String::new()),
             Request::Evict(other, count) => (records::group::name(*other), count.to_string()),
@@ -199,7 +207,6 @@ impl RedisGroup {
         args.push(count);
         match request {
             Request::Take(lanes) => {
-                let generation = self.sink.upgrade().map_or(0, |sink| sink.last().generation);
                 let last = lanes.iter().map(|taking| taking.to).max().unwrap_or(0);
                 args.push([generation.to_be_bytes(), last.to_be_bytes()].concat());
             }

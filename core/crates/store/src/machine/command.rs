@@ -147,6 +147,9 @@ pub enum ImportCommand {
 }
 
 impl Command {
+    /// The heartbeat of a worker that has ended. It is too low to change the pool, and only tells a backend to push no more tasks.
+    pub const LAST_BEAT: u64 = 0;
+
     /// The scope whose tables it writes, if it has one.
     #[must_use]
     pub fn scope(&self) -> Option<&str> {

@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use ponos_model::error::{Error, Result};
 use ponos_model::stream::group::{self, ConsumerId, Control, Edit, Group, Lane, Part, Request};
+use ponos_model::stream::record::EventId;
+use ponos_model::stream::rotation::Taken;
 use ponos_model::stream::settings::{Settings, Start};
 
 use super::command::{Answer, GroupCommand, Joining, Membership};
@@ -13,8 +15,8 @@ use crate::notice::Event;
 use crate::object::Object;
 use crate::records::group::{self as records, EDITED, FORMER, LIFE, PAUSED, SAMPLES, SETTINGS};
 use crate::records::u64_at;
-use crate::rows::{Key, Table};
-use crate::transaction::Transaction;
+use crate::rows::{Key, Range, Table, end_of_prefix};
+use crate::transaction::{Limit, Transaction};
 
 pub(super) fn apply(
     tx: &mut Transaction<'_>,
@@ -96,6 +98,13 @@ impl<'a> Rows<'a> {
     pub(super) fn beats(&self, tx: &Transaction<'_>) -> Vec<(ConsumerId, u64)> {
         let rows = tx.with_prefix(self.beats, &self.key(&[]));
         rows.iter().filter_map(|(consumer, beat)| u64_at(consumer, 0).zip(u64_at(beat, 0))).collect()
+    }
+
+    /// Whether several consumers take from one lane.
+    fn has_rotation(&self, tx: &Transaction<'_>) -> bool {
+        let prefix = self.key(&[]);
+        let members = tx.page(self.beats, Range::between(&prefix, &end_of_prefix(&prefix)), Limit::rows(2));
+        members.len() > 1 && self.get(tx, SETTINGS).is_some_and(|settings| !records::is_ordered(&settings))
     }
 
     fn set_beat(&self, tx: &mut Transaction<'_>, consumer: ConsumerId, beat: Option<u64>) {
@@ -268,7 +277,14 @@ pub(super) fn request(
     member: Membership,
     request: &Request,
 ) -> Result<group::Answer> {
-    let answer = Rows::of_member(tx, object, name, member.life)?.request(tx, member.consumer, request)?;
+    let rows = Rows::of_member(tx, object, name, member.life)?;
+    let answer = rows.request(tx, member.consumer, request)?;
+    if let Some(seq) =
+        request.taken_up_to().filter(|_| answer == group::Answer::Done && rows.has_rotation(tx))
+    {
+        let last = EventId { generation: Stream::or_empty(tx, object)?.head.generation, seq };
+        tx.announce(object, Event::Taken(Taken { group: name.to_owned(), last }));
+    }
     if request.concerns_others() && answer != group::Answer::Fenced {
         tx.announce(object, Event::Group(name.to_owned()));
     }

@@ -11,8 +11,8 @@ use super::catalog;
 use crate::notice::Event;
 use crate::object::Object;
 use crate::records::u64_at;
-use crate::rows::{self, Range};
-use crate::transaction::Transaction;
+use crate::rows::{self, Buffer, Range, Snapshot};
+use crate::transaction::{Moment, Transaction};
 
 /// The tables of a pool: first those of [`Table`] in their order, then these.
 pub(super) const INDEX: usize = 4;
@@ -108,6 +108,20 @@ pub(super) fn apply(tx: &mut Transaction<'_>, object: &Object, command: &Command
 pub(super) fn admit(tx: &mut Transaction<'_>, object: &Object, add: &Add) -> Result<Reply> {
     let Some(pool) = Pool::find(tx, object)? else { return Ok(Reply::Closed(())) };
     Ok(step(tx, object, &pool, |store, now| machine::admit(store, now, add)))
+}
+
+/// See [`machine::prefetch`].
+///
+/// # Errors
+/// If the snapshot lacks one of these rows.
+pub fn prefetch(base: &dyn Snapshot, moment: Moment, object: &Object, worker: WorkerId) -> Result<()> {
+    let read = |tx: &mut Transaction<'_>| {
+        if let Some(pool) = Pool::find(tx, object)? {
+            machine::prefetch(&mut Tables { tx, pool: &pool }, moment.now, worker);
+        }
+        Ok(())
+    };
+    Transaction::run(Some(base), &mut Buffer::default(), moment, read).map(drop)
 }
 
 /// Runs one command on the tables of a pool, and announces its notices.

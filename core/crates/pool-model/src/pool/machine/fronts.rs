@@ -38,7 +38,7 @@ impl Machine<'_> {
         serving.map(|share| Class::merged(None, &class.group, share.number)).collect()
     }
 
-    fn fronts_key(&self, merged: &Class, tenant: &str) -> Key {
+    pub(super) fn fronts_key(&self, merged: &Class, tenant: &str) -> Key {
         self.merged_key(merged.version, merged::FRONTS).name(tenant)
     }
 

@@ -8,7 +8,6 @@ use super::super::NEVER;
 use super::super::constants::{LIMIT_RESERVATION_MS, MAX_RELEASED_ENTRIES};
 use super::super::keys::{self, Class, Fields, Key, Timer};
 use super::super::records::{Account, Bounds, Queue, State, Task};
-use super::super::tally::Tally;
 use super::super::task::is_shadow;
 use super::super::wire::Wire;
 use super::{CONFLICT, DONE, Machine, Reply, Table, UPGRADE_DELAY_MS, include};
@@ -18,24 +17,6 @@ impl Machine<'_> {
     pub(super) fn bounds(&self, name: &[u8]) -> Option<Bounds> {
         let paused = Bounds { running: NEVER, waiting: NEVER, paused: true, ..Bounds::default() };
         self.store.get(Table::Limits, name).map(|bytes| Bounds::decode(bytes).unwrap_or(paused))
-    }
-
-    pub(super) fn account(&self, name: &[u8]) -> Account {
-        self.store.get(Table::Accounts, name).and_then(Account::decode).unwrap_or_default()
-    }
-
-    fn save_account(&mut self, name: &[u8], account: &Account) {
-        self.store.set(Table::Accounts, name, (*account != Account::default()).then(|| account.encode()));
-    }
-
-    pub(super) fn tally(&mut self, task: &Task, change: impl FnOnce(&mut Tally)) {
-        let key = keys::tally(&*task.spec.kind);
-        let mut tally = self.store.get(Table::Accounts, &key).and_then(Tally::decode).unwrap_or_else(|| {
-            self.store.insert(key.clone());
-            Tally::default()
-        });
-        change(&mut tally);
-        self.store.set(Table::Accounts, &key, Some(tally.encode()));
     }
 
     pub(super) fn is_paused(&self, name: &[u8]) -> bool {
@@ -67,7 +48,7 @@ impl Machine<'_> {
             }
             account.waiting = account.waiting.saturating_add_signed(waiting);
             account.running = account.running.saturating_add_signed(running);
-            self.save_account(&name, &account);
+            self.set_account(name, account);
         }
     }
 
@@ -75,7 +56,7 @@ impl Machine<'_> {
         let name = keys::suspended(task);
         let mut account = self.account(&name);
         account.waiting = account.waiting.saturating_add_signed(change);
-        self.save_account(&name, &account);
+        self.set_account(name.clone(), account);
         self.store.insert(name);
     }
 
@@ -115,7 +96,7 @@ impl Machine<'_> {
         let rate = self.bounds(name).filter(|bounds| bounds.interval > 0);
         let latest = rate.map_or(0, |rate| self.now * 1_000 + rate.interval + rate.tolerance);
         let account = self.account(name);
-        self.save_account(name, &Account { next: account.next.min(latest), ..account });
+        self.set_account(name.to_vec(), Account { next: account.next.min(latest), ..account });
         include(&mut self.freed, name);
         DONE
     }

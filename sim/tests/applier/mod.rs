@@ -5,6 +5,10 @@
     reason = "the clock is simulated, and tests may panic"
 )]
 
+mod costs;
+mod overload;
+mod pushes;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,7 +30,7 @@ use ponos_store::object::{Kind, Object};
 use ponos_store::transaction::Transaction;
 use ponos_test_support::{Chance, Log};
 use tokio::sync::mpsc;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 const fn ms(count: u64) -> Duration {
     Duration::from_millis(count)
@@ -150,6 +154,28 @@ async fn work(pool: &Pool, starts: mpsc::Sender<Bytes>) -> Worker {
     pool.work_with(Handlers::new().on("k", handler), WorkOptions::default().concurrency(64)).await.unwrap()
 }
 
+/// Such workers, on the clients from 0 on. Returns them with their starts.
+async fn workers(database: &Arc<Database>, count: usize) -> (Vec<(Worker, Ponos)>, mpsc::Receiver<Bytes>) {
+    let (starts, started) = mpsc::channel(1 << 20);
+    let mut workers = Vec::new();
+    for number in 0..count {
+        let (client, pool) = pool(database, number, false).await;
+        workers.push((work(&pool, starts.clone()).await, client));
+    }
+    (workers, started)
+}
+
+/// Checks that exactly the tasks with these payloads start, each once.
+async fn check_starts(started: &mut mpsc::Receiver<Bytes>, mut wanted: Vec<Bytes>) {
+    let mut found = Vec::new();
+    while let Ok(Some(payload)) = timeout(ms(20_000), started.recv()).await {
+        found.push(payload);
+    }
+    found.sort();
+    wanted.sort();
+    assert!(found == wanted, "{} starts of {} tasks", found.len(), wanted.len());
+}
+
 fn costs(database: &Database) -> Costs {
     std::mem::take(&mut database.costs.lock())
 }
@@ -203,16 +229,11 @@ fn check_costs_of_backlog(keep_record_bytes: Option<u64>, max_rows_per_1000_task
         }
         producer.close().await;
         costs(&database);
-        let (starts, mut started) = mpsc::channel(TASKS);
-        let mut workers = Vec::new();
-        for number in 0..4 {
-            let (client, pool) = pool(&database, number, false).await;
-            workers.push((work(&pool, starts.clone()).await, client));
-        }
+        let (_workers, mut started) = workers(&database, 4).await;
         for _ in 0..TASKS {
             started.recv().await;
         }
-        let Costs { calls, misses, commits, rows } = costs(&database);
+        let Costs { calls, misses, commits, rows, .. } = costs(&database);
         let costs = [calls, misses, commits, rows].map(|count| count * 1_000 / TASKS);
         assert!(
             costs.iter().zip([120, 12, 25, max_rows_per_1000_tasks]).all(|(cost, most)| *cost <= most),

@@ -1,0 +1,148 @@
+-- The way of batches into the inbox, and of batches and requests out of it.
+
+CREATE FUNCTION ponos.add_batch(batch bytea) RETURNS void LANGUAGE plpgsql AS_OWNER IMPATIENT BY_ONE_KEY AS $$
+DECLARE
+    -- A notification takes a lock of the whole server until its transaction has ended, so that must not wait for the disk.
+    ignored text := set_config('synchronous_commit', 'off', true);
+BEGIN
+    IF ponos.origin() <> 'here' THEN
+        PERFORM ponos.prepare_for_writes();
+    END IF;
+    INSERT INTO ponos.batches (data) VALUES (batch);
+END $$;
+
+-- For release 0.3.0.
+CREATE FUNCTION ponos.submit_batch(batch bytea) RETURNS void LANGUAGE plpgsql AS_OWNER AS $$
+BEGIN
+    PERFORM ponos.add_batch(batch), ponos.announce('');
+END $$;
+
+-- The batch begins with a zero and a byte of flags. It is visible before the lock is tested, so a busy applier is sure to find it.
+CREATE PROCEDURE ponos.submit_batch_with_flags(batch bytea, wakes boolean) LANGUAGE plpgsql AS $$
+DECLARE
+    ignored text := ponos.add_batch(batch);
+BEGIN
+    COMMIT;
+    IF wakes AND NOT ponos.is_locked(BUSY_LOCK) THEN
+        ignored := ponos.announce('');
+    END IF;
+END $$;
+
+-- The first request that waits. It searches around the open transactions, whose rows it would otherwise read again and again.
+-- "+ 0" keeps the planner from walking the primary key over dead rows.
+CREATE FUNCTION ponos.first_request(cursor bigint[]) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    snapshot text[] := string_to_array(pg_current_snapshot()::text, ':');
+    first bigint := cursor[3];
+    ended bigint[] := cursor[4:];
+    lowest bigint := cursor[1];
+    running bigint;
+BEGIN
+    -- Copied rows have the ids of another server's transactions.
+    IF lowest = 0 THEN
+        RETURN (SELECT min(id) FROM ponos.inbox);
+    END IF;
+    FOREACH running IN ARRAY string_to_array(snapshot[3], ',')::bigint[] || snapshot[2]::bigint LOOP
+        ended := array_remove(ended, running);
+        IF running > lowest THEN
+            first := least(first, (SELECT min(id + 0) FROM ponos.inbox WHERE xid >= lowest AND xid < running));
+        END IF;
+        lowest := greatest(lowest, running + 1);
+    END LOOP;
+    IF cardinality(ended) > 0 THEN
+        first := least(first, (SELECT min(id + 0) FROM ponos.inbox WHERE xid = ANY (ended)));
+    END IF;
+    RETURN first;
+END $$;
+
+-- A page of each inbox. Rows are found by the snapshot of the last read, so a transaction that stays open holds up no other.
+-- Behind a full page come all heartbeats, and some small batches.
+CREATE FUNCTION ponos.read_inbox(cursor bigint[])
+RETURNS TABLE (sort "char", numbers bigint[], note text, data bytea) LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    small_batch_bytes CONSTANT integer := 8192;
+    snapshot text[] := string_to_array(pg_current_snapshot()::text, ':');
+    first bigint := least(cursor[1], cursor[2]);
+    unread_batch bigint;
+    unread_request bigint;
+    item record;
+    flags integer;
+    room bigint := 2097152;
+    room_for_small bigint := 262144;
+BEGIN
+    IF cardinality(cursor) > 3 THEN
+        first := least(first, (SELECT min(id + 0) FROM ponos.batches WHERE id = ANY (cursor[4:])));
+    END IF;
+    sort := 'b';
+    FOR item IN SELECT b.id, b.data, length(b.data) AS size, substr(b.data, 1, 2) AS front FROM ponos.batches b WHERE b.id >= first ORDER BY b.id LOOP
+        flags := CASE WHEN item.size < 2 THEN NULL WHEN get_byte(item.front, 0) = 0 THEN get_byte(item.front, 1) END;
+        IF room > 0 THEN
+            -- A command is far more work than its bytes show.
+            room := room - least(item.size * 16::bigint, 1048576 + item.size);
+        ELSIF flags & HEARTBEATS_FLAG > 0 OR (flags & FIRST_FLAG > 0 AND item.size <= least(small_batch_bytes, room_for_small)) THEN
+            room_for_small := room_for_small - item.size;
+        ELSE
+            unread_batch := coalesce(unread_batch, item.id);
+            CONTINUE;
+        END IF;
+        numbers := array_remove(ARRAY[item.id, flags], NULL);
+        data := CASE WHEN flags IS NULL THEN item.data ELSE substr(item.data, 3) END;
+        RETURN NEXT;
+    END LOOP;
+    first := ponos.first_request(cursor);
+    IF first IS NOT NULL THEN
+        sort := 'r';
+        room := 4194304;
+        FOR item IN SELECT r.id, r.fields, r.data FROM ponos.inbox r WHERE r.id >= first ORDER BY r.id LOOP
+            IF room <= 0 THEN
+                unread_request := item.id;
+                EXIT;
+            END IF;
+            room := room - 8192 - 2 * length(item.data);
+            numbers := ARRAY[item.id];
+            note := item.fields::text;
+            data := item.data;
+            RETURN NEXT;
+        END LOOP;
+    END IF;
+    IF unread_request IS NOT NULL THEN
+        RETURN QUERY SELECT * FROM ponos.read_other_requests(unread_request);
+    END IF;
+    sort := 'c';
+    note := ponos.run() || ' ' || (ARRAY[snapshot[2]::bigint, unread_batch, unread_request] || string_to_array(snapshot[3], ',')::bigint[])::text;
+    data := NULL;
+    RETURN NEXT;
+END $$;
+
+-- Behind a full page, each object gets a few more requests. So a large transaction does not hold up other pools and streams.
+-- An object that has still more is named.
+CREATE FUNCTION ponos.read_other_requests(first bigint)
+RETURNS TABLE (sort "char", numbers bigint[], note text, data bytea) LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    current_object bytea := '';
+    item record;
+    room bigint := 3145728;
+    room_of_object bigint;
+BEGIN
+    LOOP
+        current_object := (SELECT r.object FROM ponos.inbox r WHERE r.object > current_object ORDER BY r.object LIMIT 1);
+        EXIT WHEN current_object IS NULL;
+        room_of_object := least(room, 524288);
+        -- With "=", the planner may walk the primary key over the rows of all other objects.
+        FOR item IN SELECT r.id, r.fields, r.data FROM ponos.inbox r
+            WHERE (r.object, r.id) >= (current_object, first) AND r.object <= current_object ORDER BY r.object, r.id
+        LOOP
+            IF room_of_object <= 0 THEN
+                RETURN QUERY VALUES ('o'::"char", NULL::bigint[], NULL::text, current_object);
+                EXIT;
+            END IF;
+            room := room - 8192 - length(item.data);
+            room_of_object := room_of_object - 8192 - length(item.data);
+            sort := 'r';
+            numbers := ARRAY[item.id];
+            note := item.fields::text;
+            data := item.data;
+            RETURN NEXT;
+        END LOOP;
+    END LOOP;
+END $$;

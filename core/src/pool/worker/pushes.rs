@@ -1,0 +1,44 @@
+//! Pushed replies. An engine may sync for an idle worker in the commit that adds a task, under the number of that worker's next sync.
+//!
+//! The worker takes these replies strictly in order. After a gap it recovers its claims, as it does after a lost reply.
+
+use std::convert::Infallible;
+use std::sync::Arc;
+
+use ponos_pool_model::pool::command::{Claimed, Pushed};
+use ponos_pool_model::pool::records::Task;
+use ponos_pool_model::pool::task::{Options, Outcome};
+
+use super::runner::{Runner, State};
+
+impl Runner {
+    /// Starts pushed tasks also while the scheduler waits for a reply.
+    pub(super) async fn follow_pushes(self: &Arc<Self>) -> Infallible {
+        loop {
+            self.has_pushes.notified().await;
+            self.take_pushes(&mut self.state.lock());
+        }
+    }
+
+    /// Takes the replies that are next in order.
+    pub(super) fn take_pushes(self: &Arc<Self>, state: &mut State) {
+        while let Some(Pushed { number, room, mut synced, .. }) = state.session.next_push() {
+            let is_listed_idle = synced.claimed.len() < room as usize;
+            self.refuse_beyond_room(state, &mut synced.claimed);
+            self.accept(state, number, synced);
+            state.is_listed_idle = is_listed_idle;
+            // Its room may have grown since its own last sync.
+            state.must_sync |= !is_listed_idle && self.room(state) > 0;
+        }
+    }
+
+    /// Its room may also have shrunk, because waiting handlers have taken their places back.
+    fn refuse_beyond_room(&self, state: &mut State, claimed: &mut Vec<Claimed>) {
+        let room = self.room(state).min(claimed.len());
+        for surplus in claimed.split_off(room) {
+            let task = Task::decode(surplus.id, surplus.head);
+            let now = self.pool.shared.engine.now();
+            state.ends.extend(task.map(|task| task.end(&Options::default(), Outcome::Unstarted, now, 0)));
+        }
+    }
+}
