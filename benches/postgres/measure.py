@@ -155,7 +155,7 @@ class Bench:
     def flood(self, runs: Reports, per_second: float, seconds: float) -> tuple[float, int]:
         """Many clients offer a load. Returns the rate of the tasks that run meanwhile, and the number of failed calls."""
         with self.started(MANY_CLIENTS, "flood", round(per_second / MANY_CLIENTS)) as failures:
-            time.sleep(1)
+            time.sleep(2.5)
             skipped = runs.qsize()
             time.sleep(seconds)
             measured = list(runs.queue)[skipped:]

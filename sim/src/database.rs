@@ -90,6 +90,8 @@ pub struct Condition {
     pub mishap: Option<Mishap>,
     /// The extra delay of its commits alone, as on a narrow line.
     pub upload_time: Duration,
+    /// The time that it takes to read a megabyte of messages.
+    pub download_time: Duration,
     /// Whether the next notices that it reads are damaged.
     pub loses_notices: bool,
     /// That of its last poll.
@@ -271,6 +273,11 @@ impl Line {
         {
             _ = timeout_at(began + LONG_POLL_TIME, database.committed.notified()).await;
             polled = Polled { server_time: began.elapsed(), ..database.poll(poll) };
+        }
+        let bytes: usize = polled.messages.iter().map(|(_, message)| message.len()).sum();
+        let download_time = self.condition.lock().download_time.mul_f64(bytes as f64 / 1e6);
+        if !download_time.is_zero() {
+            sleep(download_time).await;
         }
         self.end_of_pause().await;
         let mut condition = self.condition.lock();

@@ -323,7 +323,9 @@ def the_rights_are_revoked(site):
 
 @event()
 def the_schema_gets_another_owner(site):
-    site.sql("CREATE ROLE heir; GRANT heir TO shop; REASSIGN OWNED BY shop TO heir")
+    site.sql("CREATE ROLE heir; GRANT heir TO shop")
+    # It may lose a deadlock against a transaction of the application.
+    until_passes(lambda: site.sql("REASSIGN OWNED BY shop TO heir"))
 
 
 @event(keeps_tasks=False)

@@ -33,12 +33,26 @@ def test_a_producer_has_one_connection_and_listens_only_once_it_waits_for_a_resu
 
 
 @pytest.mark.usefixtures("client")
-def test_a_producer_works_if_the_server_has_room_for_one_connection(db):
+def test_a_client_works_if_the_server_has_room_for_one_connection(db):
     role, login = db.add_role("web")
     db.rows("SELECT ponos.grant_to(%s, 'worker')", role)
     db.rows(f"ALTER ROLE {role} CONNECTION LIMIT 1")
     with ponos.sync.open(db.url(login=login)) as web:
-        assert web.pool("jobs").enqueue("echo", b"").info().state == "queued"
+        task = web.pool("jobs").enqueue("echo", b"x")
+        with web.pool("jobs").work(ECHO):
+            assert task.result(timeout=HANG_SECONDS) == b"x"
+
+
+def test_workers_whose_default_is_serializable_make_no_transaction_of_the_user_fail(db):
+    url = db.url(options="-c default_transaction_isolation=serializable")
+    with ponos.sync.open(url) as client, client.pool("jobs").work(ECHO):
+        for _ in range(5):
+            with db.transaction("serializable") as connection:
+                for _ in range(2):
+                    db.rows("SELECT ponos.enqueue('jobs', 'echo', 'x')", on=connection)
+                    client.pool("jobs").enqueue("echo", b"").result(timeout=HANG_SECONDS)
+        db.wait_for_requests()
+        assert db.value("SELECT sum(tasks) FROM ponos.counts") == 20
 
 
 def test_a_task_starts_in_the_commit_that_adds_it(db, client):

@@ -57,9 +57,9 @@ def test_variables_give_what_the_url_leaves_open(db, ann, monkeypatch):
     assert session_of(db, "postgres://") == (ann, "postgres", "shop")
     assert session_of(db, "postgresql://ponos@?application_name=own") == ("ponos", "postgres", "own")
     assert session_of(db, "postgres://127.0.0.1/postgres") == (ann, "postgres", "shop")
-    monkeypatch.setenv("PGOPTIONS", "-c default_transaction_isolation=serializable")
+    monkeypatch.setenv("PGOPTIONS", "-c default_transaction_read_only=on")
     with ponos.sync.open(f"postgres://?schema={db.schema}") as client:
-        assert finding(client, "isolation").severity == "warning"
+        assert "read-only" in finding(client, "writes").message
 
 
 def test_a_host_that_is_a_folder_means_its_socket(db):

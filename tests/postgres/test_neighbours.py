@@ -43,6 +43,13 @@ def test_a_client_that_is_cut_off_in_a_commit_stops_no_other(db, client):
         last_write.result()
 
 
+def test_a_serializable_default_is_a_finding_only_behind_a_pooler(own_db, endings):
+    db = own_db("default_transaction_isolation=serializable")
+    for host, severity in [(db.server, "ok"), (endings.enter_context(PgBouncer(db.server)), "warning")]:
+        with ponos.sync.open(db.url(host)) as client:
+            assert finding(client, "isolation").severity == severity
+
+
 def test_a_pooler_gets_one_statement_at_a_time(db, endings):
     relay = endings.enter_context(closing(Relay(endings.enter_context(PgBouncer(db.server, 1)))))
     with ponos.sync.open(db.url(relay)) as client, ThreadPoolExecutor(8) as calls:

@@ -63,6 +63,24 @@ fn a_slow_applier_gives_way() {
     }
 }
 
+#[test]
+fn a_worker_on_a_narrow_line_keeps_its_lease() {
+    simulate(1, async |database| {
+        let log = Log::capture();
+        let (_client, tasks) = pool(&database, 9, false).await;
+        let _applier =
+            tasks.work(Handlers::new().on("other", async |_: Job| Ok::<_, Error>(()))).await.unwrap();
+        let (_workers, mut started) = workers(&database, 1).await;
+        database.strike(0, |line| line.download_time = ms(2_000));
+        let payloads: Vec<_> = (0..24).map(|number| Bytes::from(vec![number; 400_000])).collect();
+        for payload in &payloads {
+            tasks.enqueue("k", payload.clone()).await.unwrap();
+        }
+        check_starts(&mut started, payloads).await;
+        check_leases(&log);
+    });
+}
+
 async fn strike_applier(database: Arc<Database>, mut chance: Chance) {
     loop {
         sleep(ms(chance.below(150))).await;

@@ -3,7 +3,7 @@
 //! Each batch is written to the cache as soon as it has run. So the cache is ahead of the server by the commit that is under way, and by
 //! the draft of the next one. Answers leave only with their commit, and if one is not stored, all of this is dropped.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -12,18 +12,21 @@ use ponos_store::notice::Channel;
 use ponos_store::rows::Table;
 use ponos_store::transaction::Moment;
 
-use crate::batch::{self, Batch};
+use crate::batch::{self, Batch, Rank};
 use crate::cache::Cache;
 use crate::changes::Load;
+use crate::crowd::Crowd;
 use crate::draft::Draft;
 use crate::offers::{Offers, Worker};
-use crate::queue::Queue;
+use crate::queue::{Admits, Queue};
 use crate::readahead::{self, MAX_MISSES, Misses};
 use crate::server::{Commit, Flags, Inbox, Mark, Need, Part};
 use crate::turn::{Applied, Run};
 
-/// A draft takes no more batches from this [load](Load::in_rows) on, except heartbeats. That is about 500 tasks, or 1 MB.
+/// A draft takes only the batches of light flows from this [load](Load::in_rows) on. That is about 500 tasks, or 1 MB.
 pub(crate) const FULL_LOAD_ROWS: usize = 4_096;
+/// From this load on, it takes only heartbeats.
+const MAX_LOAD_ROWS: usize = 4 * FULL_LOAD_ROWS;
 /// A task takes up to three fetches: for its entry, its head and its body. All have to fit into the distance of the read-ahead.
 const CLAIMS_PER_READ_AHEAD: usize = 192;
 /// The most requests of a commit. A page of the inbox has fewer.
@@ -47,16 +50,19 @@ pub(crate) struct Applier {
     cursor: Option<String>,
     misses: Misses,
     offers: Offers,
+    /// By scope.
+    crowds: BTreeMap<u64, Crowd>,
     /// The last worker that has claimed tasks, and the number of all claims since the last read-ahead.
     last_claimer: Option<Worker>,
     claims: usize,
     /// A client of release 0.3.0 does not tell the server that it waits for results.
-    has_met_old_client: bool,
+    pub(crate) has_met_old_client: bool,
 }
 
 impl Applier {
-    pub(crate) fn new(base: Mark) -> Self {
-        Self { base, ..Self::default() }
+    /// Begins again behind this commit, with an empty cache.
+    pub(crate) fn reset(&mut self, base: Mark) {
+        *self = Self { base, has_met_old_client: self.has_met_old_client, ..Self::default() };
     }
 
     pub(crate) const fn has_work(&self) -> bool {
@@ -78,7 +84,7 @@ impl Applier {
     /// Drops all that is not stored.
     pub(crate) fn abandon(&mut self) {
         if self.has_work() || !self.sent.is_empty() {
-            *self = Self::new(self.base);
+            self.reset(self.base);
         }
     }
 
@@ -115,41 +121,52 @@ impl Applier {
         batches.into_iter().for_each(|batch| self.queue.push(batch, None, Arc::default()));
     }
 
+    /// The batches that the draft takes, if it is to end at this load.
+    pub(crate) const fn admits(&self, max_rows: usize) -> Admits {
+        match self.draft.load.in_rows() {
+            rows if rows < max_rows => Admits::All,
+            rows if rows < MAX_LOAD_ROWS => Admits::LightFlows,
+            _ => Admits::Heartbeats,
+        }
+    }
+
     /// Runs the next batch, or the requests. Returns the load of that, or `None` if nothing can run.
-    pub(crate) fn step(&mut self, moment: Moment, only_heartbeats: bool) -> Option<Load> {
-        let only_heartbeats = only_heartbeats || self.misses.len() >= MAX_MISSES;
-        if let Some(place) = self.queue.next(only_heartbeats || !self.requests.is_empty()) {
+    pub(crate) fn step(&mut self, moment: Moment, admits: Admits) -> Option<Load> {
+        let may_run_batches = self.requests.is_empty() && self.misses.len() < MAX_MISSES;
+        if let Some(place) = self.queue.next(if may_run_batches { admits } else { Admits::Heartbeats }) {
             return Some(self.run_batch(place, moment));
         }
-        if only_heartbeats || self.are_requests_stalled {
-            return None;
-        }
-        (!self.requests.is_empty()).then(|| self.run_requests(moment))
+        let may_run_requests = admits > Admits::Heartbeats && !self.are_requests_stalled;
+        (may_run_requests && !self.requests.is_empty()).then(|| self.run_requests(moment))
     }
 
     fn run_batch(&mut self, place: usize, moment: Moment) -> Load {
         let queued = &self.queue.batches[place];
         let mut run = Run::new(&self.cache, moment);
         let outcome = run.batch(&queued.batch, &queued.behind, &self.offers);
-        let applied = run.finish();
-        let misses = applied.as_ref().err().map_or(0, Misses::len);
-        let commands = queued.batch.commands.as_ref().map(|commands| commands.len());
-        self.draft.is_urgent |= applied
-            .as_ref()
-            .is_ok_and(|applied| Some(applied.unhurried_commands) != commands || applied.offers.is_empty());
-        let Some(load) = self.merge(applied) else {
-            self.queue.stall(place, misses);
-            return Load::default();
+        let applied = match run.finish() {
+            Ok(applied) => applied,
+            Err(mut misses) => {
+                self.queue.stall(place, misses.len());
+                self.misses.append(&mut misses);
+                return Load::default();
+            }
         };
-        let queued = self.queue.finish(place, load);
         let header = queued.batch.header;
-        queued
-            .batch
-            .commands
-            .as_deref()
-            .unwrap_or_default()
-            .iter()
-            .for_each(|command| self.offers.hear(command, moment.now));
+        let commands = queued.batch.commands.clone().unwrap_or_default();
+        self.draft.is_urgent |= applied.unhurried_commands < commands.len() || applied.offers.is_empty();
+        if let Some(scope) = queued.scope() {
+            let crowd = self.crowds.entry(scope).or_insert_with(|| Crowd::new(moment.now));
+            crowd.note_claims(applied.claimed_tasks, applied.starved_claims);
+            // A worker must not wait.
+            if header.fitness.rank < Rank::Worker {
+                crowd.note_batch(header.id.client, commands.len());
+                self.draft.intervals_ms.insert(header.id.client, crowd.interval_ms);
+            }
+        }
+        let load = self.merge(applied);
+        commands.iter().for_each(|command| self.offers.hear(command, moment.now));
+        let queued = self.queue.finish(place, load);
         self.draft.load += load;
         self.draft.batches.extend(queued.row);
         self.draft.headers.push(header);
@@ -164,9 +181,13 @@ impl Applier {
         let mut run = Run::new(&self.cache, moment);
         let taken: Vec<_> =
             self.requests.iter().map(|(number, request)| (*number, run.request(*number, request))).collect();
-        let Some(load) = self.merge(run.finish()) else {
-            self.are_requests_stalled = true;
-            return Load::default();
+        let load = match run.finish() {
+            Ok(applied) => self.merge(applied),
+            Err(mut misses) => {
+                self.are_requests_stalled = true;
+                self.misses.append(&mut misses);
+                return Load::default();
+            }
         };
         self.requests.clear();
         self.draft.requests.extend(taken);
@@ -174,9 +195,8 @@ impl Applier {
         load
     }
 
-    /// Adds a run to the draft, or notes its misses.
-    fn merge(&mut self, run: Result<Applied, Misses>) -> Option<Load> {
-        let applied = run.map_err(|mut misses| self.misses.append(&mut misses)).ok()?;
+    /// Adds a run to the draft.
+    fn merge(&mut self, applied: Applied) -> Load {
         if applied.claimed_tasks > 0 {
             self.claims += applied.claimed_tasks;
             self.last_claimer = applied.offers.last().map(|(worker, _)| worker.clone());
@@ -192,7 +212,7 @@ impl Applier {
         applied.new_tables.for_each(|table| self.cache.add_empty(Table(table)));
         let mut load = self.draft.changes.write(&applied.writes, &mut self.cache);
         load.bytes += applied.claimed_bytes;
-        Some(load)
+        load
     }
 
     /// Now and then, notes the rows of the next claims as missed. They are then fetched before any worker waits for them.
@@ -231,8 +251,8 @@ impl Applier {
                 && let Some(applied) = Run::new(&self.cache, moment).take_offer(&worker.1, offer)
             {
                 self.draft.recipients.push(offer.client);
-                let load = self.merge(Ok(applied));
-                self.draft.load += load.unwrap_or_default();
+                let load = self.merge(applied);
+                self.draft.load += load;
             } else {
                 self.draft.wake(worker, standby);
             }
@@ -245,6 +265,7 @@ impl Applier {
         debug_assert!(self.sent.is_empty(), "one commit is under way at a time");
         self.take_offers(moment);
         self.queue.decay();
+        self.crowds.retain(|_, crowd| crowd.advance(moment.now));
         self.sent = std::mem::take(&mut self.draft);
         let mut commit = self.sent.commit(client, own_channels);
         if self.has_met_old_client {

@@ -159,15 +159,11 @@ impl Backend for Remote {
     fn apply(&self, command: Command) -> Reply<'_, Answer> {
         let (caller, answer) = oneshot::channel();
         let mut jobs = self.shared.jobs.lock();
-        let is_taken = !self.shared.is_closed.load(Ordering::SeqCst);
-        if is_taken {
+        if !self.shared.is_closed.load(Ordering::SeqCst) {
             jobs.push(Job { command, caller, since: time::awake() });
             self.shared.bell.wake.notify_one();
         }
-        Box::pin(self.explaining(
-            async move { answer.await.map_err(|_| closed().with_maybe_applied(is_taken))? },
-            true,
-        ))
+        Box::pin(self.explaining(async { answer.await.map_err(|_| closed())? }, true))
     }
 
     fn read(&self, query: Query) -> Reply<'_, Found> {
@@ -215,12 +211,7 @@ impl Backend for Remote {
         drop(jobs);
         self.shared.bell.wake.notify_one();
         Box::pin(async {
-            tokio::select! {
-                biased;
-                () = self.driver.ended() => {}
-                // All callers have given up by then.
-                () = time::sleep_awake(time::awake() + self.shared.timeout) => self.driver.stop_and_wait().await,
-            }
+            self.driver.ended().await;
             Ok(())
         })
     }

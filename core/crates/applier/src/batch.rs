@@ -4,6 +4,7 @@
 //! the sender of a command that it does not know.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use ponos_model::error::{Error, ErrorKind, Result};
@@ -119,7 +120,9 @@ fn decode_commands(mut bytes: &[u8]) -> Option<Vec<Command>> {
     Some(commands)
 }
 
+/// Returns the outcomes of a message, and the [interval](crate::crowd) behind them, which release 0.3.0 neither writes nor reads.
 /// A message that cannot be read counts as lost: its batches are sent again, and rejected as repeats.
-pub(crate) fn decode_outcomes(message: &[u8]) -> Outcomes {
-    postcard::from_bytes(message).unwrap_or_default()
+pub(crate) fn decode_outcomes(message: &[u8]) -> (Outcomes, Duration) {
+    let (outcomes, rest) = postcard::take_from_bytes(message).unwrap_or_default();
+    (outcomes, Duration::from_millis(postcard::from_bytes(rest).unwrap_or(0)))
 }

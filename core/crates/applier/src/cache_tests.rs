@@ -17,6 +17,7 @@ use crate::applier::Applier;
 use crate::batch::{self, Fitness, Header, Outcome, Rank};
 use crate::cache::Cache;
 use crate::model::Model;
+use crate::queue::Admits;
 use crate::server::{Commit, Flags, Need, Purpose, Submitted, Wanted};
 use crate::turn;
 
@@ -74,19 +75,19 @@ fn fetches_of_a_pool(seed: u64, cache_bytes: usize) -> usize {
         applier.add_own(vec![batch::decode(&submitted).unwrap()]);
         let is_stored_early = number % 2 == 0;
         assert!(!is_stored_early || model.commit(0, &sent));
-        applier.step(moment, false);
+        applier.step(moment, Admits::All);
         while applier.draft.is_empty() {
             let needs = applier.take_needs();
             applier.fill(&needs, model.fetch(0, &needs, Purpose::Turn).parts);
             fetches += 1;
-            applier.step(moment, false);
+            applier.step(moment, Admits::All);
         }
         assert!(is_stored_early || model.commit(0, &sent));
         applier.confirm(sent.mark(), cache_bytes);
         assert!(applier.cache.bytes() <= cache_bytes);
         sent = applier.seal(moment, 2, &[]);
         let (_, message) = sent.messages.iter().find(|(channel, _)| channel.0 == 1).unwrap();
-        assert_eq!(batch::decode_outcomes(message), [(header.id, Outcome::Applied(wanted))], "seed {seed}");
+        assert_eq!(batch::decode_outcomes(message).0, [(header.id, Outcome::Applied(wanted))], "seed {seed}");
     }
     fetches
 }

@@ -24,6 +24,8 @@ pub(crate) struct Draft {
     pub(crate) wakes: BTreeMap<Worker, Option<Notice>>,
     /// By client.
     pub(crate) outcomes: BTreeMap<u64, Outcomes>,
+    /// The [intervals](crate::crowd) of those that are producers.
+    pub(crate) intervals_ms: BTreeMap<u64, u64>,
     /// The clients that need a notification of their outcomes.
     pub(crate) notified: BTreeSet<Channel>,
     pub(crate) headers: Vec<Header>,
@@ -71,7 +73,8 @@ impl Draft {
         }
         // If the answer to the commit is lost, so are its own outcomes. The callers then repeat their commands, as on any engine.
         for (other, outcomes) in self.outcomes.iter().filter(|(other, _)| **other != client) {
-            messages.insert(Channel(*other), batch::append(Vec::new(), outcomes));
+            let interval_ms = self.intervals_ms.get(other).unwrap_or(&0);
+            messages.insert(Channel(*other), batch::append(Vec::new(), &(outcomes, interval_ms)));
         }
         let mut commit = Commit {
             messages: messages.into_iter().map(|(channel, message)| (channel, message.into())).collect(),

@@ -31,6 +31,9 @@ const LINGER: Duration = Duration::from_secs(5);
 /// A heartbeat wakes the applier only this soon after a call, as when a worker joins. Others wait for its next poll.
 const URGENT_HEARTBEAT_PERIOD: Duration = Duration::from_millis(100);
 
+/// A heartbeat that has waited this long for the driver shows a congested line. Calls then leave the line to it, for as long at most.
+const CONGESTION_TIME: Duration = Duration::from_millis(300);
+
 /// A poll that is under way.
 struct Asked {
     poll: Poll,
@@ -68,6 +71,9 @@ pub(crate) struct Driver {
     /// Since when it listens.
     listening: Option<Instant>,
     last_call: Instant,
+    congested_until: Instant,
+    /// The end of the [interval](crate::crowd) after its last batch.
+    gathers_until: Instant,
     last_heartbeat: Option<Instant>,
     last_refusal: Option<Instant>,
     /// The wall clock at its last poll. The other one stands still while the machine sleeps.
@@ -98,6 +104,8 @@ impl Driver {
             interest: Interest::Nothing,
             has_no_waiters: false,
             last_call: now,
+            congested_until: now,
+            gathers_until: now,
             channels: Vec::new(),
             pruned: now,
             listening: None,
@@ -151,13 +159,21 @@ impl Driver {
         self.pace.inbox = self.has_turn.then(|| self.applier.has_work() && self.pace.held_until.is_none());
         let backlog = self.outbox.backlog();
         self.pace.must_apply &= backlog.is_some();
-        self.pace.next(now, self.shared.bell.rings(), backlog)
+        match self.pace.next(now, self.shared.bell.rings(), backlog) {
+            Step::Wait(until) if self.is_gathering(now) => {
+                Step::Wait(until.into_iter().chain([self.gathers_until]).min())
+            }
+            step => step,
+        }
     }
 
     fn take_jobs(&mut self, now: Instant) {
         for job in std::mem::take(&mut *self.shared.jobs.lock()) {
             if job.command.is_heartbeat() {
                 self.last_heartbeat = Some(now);
+                if now >= job.since + CONGESTION_TIME {
+                    self.congested_until = now + CONGESTION_TIME;
+                }
             } else {
                 self.last_call = now;
             }
@@ -166,12 +182,15 @@ impl Driver {
     }
 
     fn seal_batches(&mut self, now: Instant) {
-        let fitness = self.fitness();
-        for lane in self.outbox.lanes() {
-            lane.seal(now, self.shared.clock.now(), self.polls + 1);
-            if self.has_turn {
-                self.applier.add_own(lane.lend(fitness, 0));
-            }
+        let clock = self.shared.clock.now();
+        self.outbox.heartbeats.seal(now, clock, self.polls + 1);
+        let waits_for_heartbeat = now < self.congested_until && !self.outbox.heartbeats.is_empty();
+        if !waits_for_heartbeat && !self.is_gathering(now) {
+            self.outbox.calls.seal(now, clock, self.polls + 1);
+        }
+        if self.has_turn {
+            let fitness = self.fitness();
+            self.applier.add_own(self.outbox.lanes().flat_map(|lane| lane.lend(fitness, 0)).collect());
         }
     }
 
@@ -364,7 +383,7 @@ impl Driver {
         self.update_pace(&asked.poll, &polled, now);
         if self.applier.base != polled.head.mark || self.run != polled.run {
             self.drop_turn();
-            self.applier = Applier::new(polled.head.mark);
+            self.applier.reset(polled.head.mark);
             self.machine_time = 0;
         }
         self.reached = Some(polled.reached);
@@ -408,7 +427,9 @@ impl Driver {
         for (channel, message) in messages {
             self.pace.active = now;
             if channel.0 == self.pace.client {
-                outcomes.extend(batch::decode_outcomes(&message));
+                let (answered, interval) = batch::decode_outcomes(&message);
+                outcomes.extend(answered);
+                self.follow_interval(interval, now);
             } else if let Some(notices) = notice::decode(message) {
                 self.shared.subscriber.notify(&notices);
             } else {
@@ -417,6 +438,18 @@ impl Driver {
         }
         self.settle(outcomes);
         is_whole
+    }
+
+    /// A lone caller has nothing to gather.
+    fn follow_interval(&mut self, interval: Duration, now: Instant) {
+        self.take_jobs(now);
+        if !interval.is_zero() && self.outbox.calls.commands() > 1 {
+            self.gathers_until = self.pace.submitted + time::jitter(interval.min(self.shared.timeout / 3));
+        }
+    }
+
+    fn is_gathering(&self, now: Instant) -> bool {
+        now < self.gathers_until && !self.has_turn && self.outbox.calls.can_gather()
     }
 
     fn settle(&mut self, outcomes: Outcomes) {

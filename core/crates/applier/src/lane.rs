@@ -100,6 +100,16 @@ impl Lane {
         !self.has_waiting() && self.open.is_empty()
     }
 
+    /// The number of commands without an answer.
+    pub(crate) fn commands(&self) -> usize {
+        self.waiting.len() + self.open.iter().map(|open| open.commands.len()).sum::<usize>()
+    }
+
+    /// Whether some commands wait, but too few to fill a batch.
+    pub(crate) fn can_gather(&self) -> bool {
+        (1..BATCH_COMMANDS).contains(&self.waiting.len())
+    }
+
     pub(crate) fn backlog(&self) -> Option<Backlog> {
         Some(Backlog {
             since: self.open.front()?.sealed,
@@ -228,7 +238,6 @@ impl Lane {
         for (header, open) in self.headed(fitness).filter(|(_, open)| !open.is_submitted) {
             open.is_submitted = true;
             open.is_polled |= flags.has(Flags::POLLED);
-            let flags = flags.with(Flags::FIRST, header.id.number == header.answered + 1);
             batches.push(Submitted { data: batch::encode(&header, &open.encoded), flags: Some(flags) });
         }
         batches

@@ -15,6 +15,7 @@ mod bell;
 mod cache;
 mod changes;
 mod clock;
+mod crowd;
 mod deferrals;
 mod draft;
 mod driver;

@@ -16,6 +16,8 @@ use crate::server::{
 
 /// The most batches and requests of one poll. They are few, so that tests fill a page.
 const PAGE: usize = 16;
+/// A batch up to this size is also read behind a full page.
+const SMALL_BATCH_BYTES: usize = 8 << 10;
 
 #[derive(Clone, Debug, Default)]
 struct Stored {
@@ -128,11 +130,14 @@ impl Model {
 
     fn inbox(&self) -> Inbox {
         let mut inbox = Inbox::default();
+        let mut passed_over = Vec::new();
         for (place, (number, batch)) in self.batches.iter().enumerate() {
-            let flags = batch.flags.unwrap_or_default();
-            let overtakes = flags.has(Flags::FIRST) && inbox.batches.len() < 4 * PAGE;
-            if place < PAGE || overtakes || flags.has(Flags::HEARTBEATS) {
+            let client = postcard::take_from_bytes::<u64>(&batch.data).map_or(NOBODY, |(client, _)| client);
+            let overtakes = batch.data.len() <= SMALL_BATCH_BYTES && !passed_over.contains(&client);
+            if place < PAGE || overtakes || batch.flags.unwrap_or_default().has(Flags::HEARTBEATS) {
                 inbox.batches.push((*number, batch.clone()));
+            } else {
+                passed_over.push(client);
             }
         }
         let mut counts = BTreeMap::new();

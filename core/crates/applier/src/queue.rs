@@ -13,6 +13,17 @@ use crate::changes::Load;
 /// Under overload, the workers of a scope get this many times the share of its producers: a task costs that much more to run than to add.
 const WORKERS_SHARE: usize = 4;
 
+/// A flow with less recent work, in weighted rows, is light.
+const LIGHT_USAGE_ROWS: usize = 256;
+
+/// The batches that a draft still takes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Admits {
+    Heartbeats,
+    LightFlows,
+    All,
+}
+
 /// Batches that share one account of work.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct Flow {
@@ -31,6 +42,13 @@ pub(crate) struct Queued {
     pub(crate) has_missed: bool,
     /// Absent for heartbeats.
     flow: Option<Flow>,
+}
+
+impl Queued {
+    /// The hash of its first scope, unless it has only heartbeats.
+    pub(crate) fn scope(&self) -> Option<u64> {
+        self.flow.map(|flow| flow.scope)
+    }
 }
 
 #[derive(Default)]
@@ -55,7 +73,7 @@ impl Queue {
     }
 
     /// The place of the batch to apply next. The batches of a session keep their order. Returns `None` also if the best one waits for a fetch.
-    pub(crate) fn next(&self, only_heartbeats: bool) -> Option<usize> {
+    pub(crate) fn next(&self, admits: Admits) -> Option<usize> {
         let mut sessions = BTreeSet::new();
         let firsts = self.batches.iter().enumerate().filter(|(_, queued)| {
             let id = queued.batch.header.id;
@@ -63,7 +81,12 @@ impl Queue {
         });
         let (place, best) = firsts
             .min_by_key(|(_, queued)| (queued.flow.map(|flow| self.usage.get(&flow)), queued.is_stalled))?;
-        (!best.is_stalled && (best.flow.is_none() || !only_heartbeats)).then_some(place)
+        let needed = match best.flow {
+            None => Admits::Heartbeats,
+            Some(flow) if self.usage.get(&flow) < Some(&LIGHT_USAGE_ROWS) => Admits::LightFlows,
+            Some(_) => Admits::All,
+        };
+        (!best.is_stalled && admits >= needed).then_some(place)
     }
 
     /// A batch has missed rows.

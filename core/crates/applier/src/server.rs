@@ -83,12 +83,10 @@ pub struct Flags(pub u8);
 impl Flags {
     /// It has only heartbeats, so it is in each page of the inbox.
     pub const HEARTBEATS: Self = Self(1);
-    /// Its session has no earlier open batch, so it may overtake others.
-    pub const FIRST: Self = Self(2);
     /// Its client polls for the answer, and needs no notification.
-    pub const POLLED: Self = Self(4);
+    pub const POLLED: Self = Self(2);
     /// Its client can be a [recipient](Commit::recipients).
-    pub const TAKES_PUSHES: Self = Self(8);
+    pub const TAKES_PUSHES: Self = Self(4);
 
     /// Whether a flag is set.
     #[must_use]

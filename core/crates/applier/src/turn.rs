@@ -38,6 +38,8 @@ pub(crate) struct Applied {
     pub(crate) notices: Vec<Notice>,
     /// The workers that have synced, with their new offers.
     pub(crate) offers: Vec<(Worker, Option<Offer>)>,
+    /// The claims of workers that were mostly idle, although a backlog was waiting.
+    pub(crate) starved_claims: usize,
     pub(crate) claimed_tasks: usize,
     pub(crate) claimed_bytes: usize,
     /// The number of its commands that only sweep, or report successes of a worker with nothing more to do.
@@ -205,6 +207,9 @@ impl<'a> Run<'a> {
         }
         let reply = answer?.try_into()?;
         if let Reply::Synced(synced) = &reply {
+            if (synced.more || synced.claimed.len() >= sync.room as usize) && sync.running < sync.room {
+                self.applied.starved_claims += synced.claimed.len();
+            }
             self.applied.claimed_tasks += synced.claimed.len();
             self.applied.claimed_bytes += synced.claimed.iter().map(|task| task.body.len()).sum::<usize>();
             self.applied.unhurried_commands += usize::from(is_unhurried(sync, synced));

@@ -89,12 +89,19 @@ pub(crate) async fn findings(database: &Database, format: i32) -> Result<Vec<Fin
         ("requests", requests(&facts)),
         ("rights", rights(&facts)),
     ];
-    judgements.extend(writes(&facts, &obstacles).map(|judgement| ("writes", judgement)));
+    let link = database.connector.link().await?;
+    let refusal = link.refusal_of_second(&database.connector.targets().main).await;
+    let lack_of_connections = refusal.map(|refusal| {
+        let message = format!("a worker cannot open its two connections: {}", refusal.message());
+        (Severity::Danger, message, "raise max_connections or the limit of the role")
+    });
+    judgements
+        .extend(writes(&facts, &obstacles).or(lack_of_connections).map(|judgement| ("writes", judgement)));
     if format > 1 {
         let task: Option<String> = database.ask("SELECT ponos.doubtful_skip()").await?.get(0);
         judgements.extend(task.map(|task| ("once", doubtful_skip(&task))));
     }
-    let place = database.connector.link().await?.host.to_string();
+    let place = link.host.to_string();
     Ok(judgements.into_iter().map(|(subject, judgement)| Finding::new(&place, subject, judgement)).collect())
 }
 

@@ -7,6 +7,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use ponos_base::time::{self, Instant};
 use ponos_base::url::PostgresUrl;
+use ponos_engine::log;
 use ponos_model::backoff::doubled;
 use ponos_model::error::{Error, Result};
 
@@ -19,6 +20,8 @@ const FIRST_PAUSE_MS: u64 = 100;
 const LONGEST_PAUSE_MS: u64 = 1_000;
 /// The server logs each login that it refuses.
 const PAUSE_AFTER_REFUSAL: Duration = Duration::from_secs(1);
+/// A client works without its second connection, so it tries that less often.
+const SECOND_CONNECTION_PAUSE: Duration = Duration::from_secs(10);
 /// The pauses grow until a link has lasted for this long.
 pub(crate) const STABLE_LINK_AGE: Duration = Duration::from_secs(5);
 
@@ -44,8 +47,9 @@ pub(crate) struct Connector {
     /// Is held while connecting.
     attempts: tokio::sync::Mutex<Attempts>,
     pub(crate) mark: SessionMark,
-    /// Whether the client needs notifications and a second connection.
-    pub(crate) listens: AtomicBool,
+    /// Whether a link has had two connections. Each later one then needs them too.
+    listens: AtomicBool,
+    second_refused: Mutex<Option<Instant>>,
 }
 
 impl Connector {
@@ -62,6 +66,7 @@ impl Connector {
             link: Mutex::default(),
             attempts: attempts.into(),
             mark,
+            second_refused: Mutex::default(),
             listens: AtomicBool::new(false),
         })
     }
@@ -81,14 +86,24 @@ impl Connector {
         }
     }
 
-    /// The link with both its connections. Only the client's driver calls this.
+    /// The link, with its second connection if the server allows that. Only the client's driver calls this.
     pub(crate) async fn listening_link(&self) -> Result<Arc<Link>> {
         let link = self.link().await?;
-        if !link.has_both_lanes() {
-            // A new link has its pauses between attempts.
-            Box::pin(link.extend(&self.targets().main, &self.receiver, self.mark))
-                .await
-                .inspect_err(|_| link.cut())?;
+        let last_refusal = *self.second_refused.lock();
+        if link.has_both_lanes()
+            || last_refusal.is_some_and(|at| time::awake() < at + SECOND_CONNECTION_PAUSE)
+        {
+            return Ok(link);
+        }
+        match Box::pin(link.extend(&self.targets().main, &self.receiver)).await {
+            Ok(()) => self.listens.store(true, Ordering::SeqCst),
+            Err(error) if link.is_closed() => return Err(error),
+            Err(error) => {
+                *self.second_refused.lock() = Some(time::awake());
+                if last_refusal.is_none() {
+                    log!(warn, %error, "this client cannot open its second connection, so it polls");
+                }
+            }
         }
         Ok(link)
     }

@@ -49,6 +49,7 @@ pub(crate) struct Database {
     /// A longer one, and until when it counts.
     longer_timeout: Mutex<Option<(Duration, Instant)>>,
     is_running: AtomicBool,
+    has_listened: AtomicBool,
     has_written: AtomicBool,
     broken_links: AtomicU32,
     /// Is held during a diagnosis, which many slow statements would repeat.
@@ -88,6 +89,7 @@ impl Database {
             timeout: settings.timeout.max(LEAST_TIMEOUT),
             longer_timeout: Mutex::default(),
             is_running: AtomicBool::new(false),
+            has_listened: AtomicBool::new(false),
             has_written: AtomicBool::new(false),
             broken_links: AtomicU32::new(0),
             diagnosing: tokio::sync::Mutex::default(),
@@ -100,7 +102,7 @@ impl Database {
         if interest == Interest::Nothing {
             return Ok(());
         }
-        let has_listened = self.connector.listens.swap(true, Ordering::SeqCst);
+        let has_listened = self.has_listened.swap(true, Ordering::SeqCst);
         if !has_listened && self.connector.targets().direct.is_some() {
             self.tasks.spawn(self.listener.clone().keep(self.connector.clone()));
         }

@@ -8,7 +8,6 @@ use ponos_base::time::{self, Instant};
 use ponos_model::error::{Error, Result};
 
 use crate::connection::{Connection, Receiver};
-use crate::errors::disconnected;
 use crate::sessions::{self, SessionMark};
 use crate::target::{Host, Target};
 
@@ -24,8 +23,9 @@ pub(crate) enum Lane {
 pub(crate) struct Link {
     turns: Connection,
     queries: OnceLock<Connection>,
-    /// Whether it could not find out if it is direct, for lack of a second connection.
-    is_untested: bool,
+    /// Whether it still has to find out if it is direct. That takes a second connection.
+    is_untested: AtomicBool,
+    mark: Option<SessionMark>,
     pub(crate) host: Host,
     pub(crate) opened: Instant,
     is_cut: AtomicBool,
@@ -103,76 +103,71 @@ impl Link {
         listens: bool,
     ) -> Result<Self> {
         let (turns, host) = find_primary(target, receiver, mark.is_none() && !is_first).await?;
-        let mut link = Self {
+        let link = Self {
             turns,
             queries: OnceLock::new(),
-            is_untested: false,
+            mark,
+            is_untested: AtomicBool::new(mark.is_some()),
             host,
             opened: time::awake(),
             is_cut: AtomicBool::new(false),
         };
-        match mark {
-            Some(mark) => {
-                in_time(target, link.test_directness(target, receiver, mark, is_first, listens)).await?;
+        if let Some(mark) = mark {
+            receiver.bell.connected(false);
+            // Before the second login, for which the server may have no room otherwise.
+            if !is_first {
+                in_time(target, mark.end_abandoned(&link.turns)).await?;
             }
-            None if listens => {
-                link.queries = in_time(target, Connection::open(target, &link.host, receiver)).await?.into();
-            }
-            None => {}
+        }
+        if listens {
+            link.extend(target, receiver).await?;
+        } else if mark.is_some()
+            && let Ok(second) = in_time(target, Connection::open(target, &link.host, receiver)).await
+        {
+            in_time(target, link.test_directness(&second)).await?;
+            second.close().await;
         }
         Ok(link)
     }
 
-    /// That takes a second connection, which only a listener keeps.
-    async fn test_directness(
-        &mut self,
-        target: &Target,
-        receiver: &Receiver,
-        mark: SessionMark,
-        is_first: bool,
-        listens: bool,
-    ) -> Result<()> {
-        receiver.bell.connected(false);
-        // Before the second login, for which the server may have no room otherwise.
-        if !is_first {
-            mark.end_abandoned(&self.turns).await?;
-        }
-        let second = match Connection::open(target, &self.host, receiver).await {
-            Err(_) if !listens => {
-                self.is_untested = true;
-                return Ok(());
-            }
-            opened => opened?,
-        };
-        if sessions::gets_notifications(&self.turns, &second).await? {
+    async fn test_directness(&self, second: &Connection) -> Result<()> {
+        if let Some(mark) = self.mark.filter(|_| self.is_untested.load(Ordering::Relaxed))
+            && sessions::gets_notifications(&self.turns, second).await?
+        {
             mark.claim(&self.turns).await?;
         }
-        if listens {
-            return self.add_lane(second, receiver, mark).await;
-        }
-        second.close().await;
+        self.is_untested.store(false, Ordering::Relaxed);
         Ok(())
     }
 
     /// Opens the second connection, and listens if it can.
-    pub(crate) async fn extend(&self, target: &Target, receiver: &Receiver, mark: SessionMark) -> Result<()> {
-        if self.is_untested {
-            return Err(disconnected("a client that listens needs a second connection"));
-        }
-        let adding = async {
-            self.add_lane(Connection::open(target, &self.host, receiver).await?, receiver, mark).await
+    pub(crate) async fn extend(&self, target: &Target, receiver: &Receiver) -> Result<()> {
+        let extending = async {
+            let queries = Connection::open(target, &self.host, receiver).await?;
+            self.test_directness(&queries).await?;
+            if let Some(mark) = self.mark.filter(|_| self.is_direct()) {
+                mark.claim(&queries).await?;
+                sessions::listen(&self.turns, &receiver.channel).await?;
+                receiver.bell.connected(true);
+            }
+            self.queries.get_or_init(|| queries);
+            Ok(())
         };
-        in_time(target, adding).await
+        in_time(target, extending).await
     }
 
-    async fn add_lane(&self, queries: Connection, receiver: &Receiver, mark: SessionMark) -> Result<()> {
-        if self.is_direct() {
-            mark.claim(&queries).await?;
-            sessions::listen(&self.turns, &receiver.channel).await?;
-            receiver.bell.connected(true);
+    /// The reason why the server takes no second connection, if it has refused one and still does.
+    pub(crate) async fn refusal_of_second(&self, target: &Target) -> Option<Error> {
+        if !self.is_untested.load(Ordering::Relaxed) {
+            return None;
         }
-        self.queries.get_or_init(|| queries);
-        Ok(())
+        match in_time(target, Connection::open(target, &self.host, &Receiver::default())).await {
+            Ok(second) => {
+                second.close().await;
+                None
+            }
+            Err(refusal) => Some(refusal),
+        }
     }
 
     pub(crate) fn has_both_lanes(&self) -> bool {

@@ -72,7 +72,6 @@ pub(crate) fn expand(sql: &str, schema: &str) -> String {
         .replace("MAX_BUSY_MS", &MAX_BUSY_TIME.as_millis().to_string())
         .replace("LONG_POLL_MS", &LONG_POLL_TIME.as_millis().to_string())
         .replace("HEARTBEATS_FLAG", &Flags::HEARTBEATS.0.to_string())
-        .replace("FIRST_FLAG", &Flags::FIRST.0.to_string())
         .replace("TABLE_COUNT", &TABLES.matches("CREATE TABLE").count().to_string())
 }
 

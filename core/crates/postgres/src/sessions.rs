@@ -14,9 +14,10 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 const MAX_ABANDONED_SESSIONS: i64 = 4;
 
 /// The server ends a session whose client is silent for 15 s. A time limit of the role would cancel the wait for a replica.
+/// As a serializable session, the applier would make the serializable transactions of users fail.
 const SETTINGS: &str =
     "SET tcp_keepalives_idle = 5; SET tcp_keepalives_interval = 2; SET tcp_keepalives_count = 5;
-    SET tcp_user_timeout = 15000; SET statement_timeout = 0";
+    SET tcp_user_timeout = 15000; SET statement_timeout = 0; SET default_transaction_isolation = 'read committed'";
 
 /// The key of an advisory lock that marks sessions as those of one client. A pooler in session mode frees it before another client comes.
 #[derive(Clone, Copy)]
@@ -87,9 +88,7 @@ pub(crate) async fn listen(connection: &Connection, channel: &str) -> Result<()>
 /// Whether a notification from another connection arrives. Through a pooler it does not, although `LISTEN` succeeds.
 pub(crate) async fn gets_notifications(listener: &Connection, other: &Connection) -> Result<bool> {
     let probe = format!("ponos_probe_{:x}", time::random_u64());
-    if is_pooled(listener, other).await?
-        || if_allowed(listener.run_script(&format!("LISTEN {probe}")).await)?.is_none()
-    {
+    if is_pooled(listener, other).await? || if_allowed(listen(listener, &probe).await)?.is_none() {
         return Ok(false);
     }
     let is_sent = if_allowed(other.query(&format!("NOTIFY {probe}"), &[]).await)?.is_some();
@@ -99,6 +98,6 @@ pub(crate) async fn gets_notifications(listener: &Connection, other: &Connection
             () = listener.probed() => true,
             () = time::sleep_awake(time::awake() + PROBE_TIMEOUT) => false,
         };
-    listener.run_script(&format!("UNLISTEN {probe}")).await?;
+    listener.query(&format!("UNLISTEN {probe}"), &[]).await?;
     Ok(arrives)
 }

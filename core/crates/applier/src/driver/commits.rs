@@ -13,7 +13,8 @@ use crate::announcement::Announcement;
 use crate::applier::FULL_LOAD_ROWS;
 use crate::changes::Load;
 use crate::lane::Lane;
-use crate::server::{Commit, Inbox, Interest, Mark, NOBODY, Need, PollMode, Polled, Purpose};
+use crate::queue::Admits;
+use crate::server::{Commit, Flags, Inbox, Interest, Mark, NOBODY, Need, PollMode, Polled, Purpose};
 
 const CACHE_BYTES: usize = 32 << 20;
 /// The machine's time stands still while the server's is behind it by less than this. Further back, it follows.
@@ -85,10 +86,10 @@ impl Driver {
     }
 
     /// Runs the next batch or the requests. Returns false if nothing can run.
-    fn step(&mut self, only_heartbeats: bool) -> bool {
+    fn step(&mut self, admits: Admits) -> bool {
         let began = time::awake();
         let moment = self.moment();
-        let Some(load) = self.applier.step(moment, only_heartbeats) else { return false };
+        let Some(load) = self.applier.step(moment, admits) else { return false };
         // A run with a miss has no load by which to judge its time.
         if load.rows > 0 {
             self.note_work(time::awake() - began, load);
@@ -107,12 +108,27 @@ impl Driver {
         Ok(is_current)
     }
 
+    /// Runs what it can without a fetch.
+    fn run_until(&mut self, mut end: Instant, max_rows: usize) {
+        loop {
+            let admits = if time::awake() < end { self.applier.admits(max_rows) } else { Admits::Heartbeats };
+            let requests = self.applier.draft.requests.len();
+            if !self.step(admits) {
+                return;
+            }
+            // Requests go first, and must not use up the time of the batches.
+            if self.applier.draft.requests.len() > requests {
+                end = time::awake() + TURN_TIME;
+            }
+        }
+    }
+
     /// Works for one turn. Returns false if another client has committed.
     async fn fill_draft(&mut self) -> Result<bool> {
         let end = time::awake() + TURN_TIME;
         let max_rows = if self.can_overlap() { PIPELINE_LOAD_ROWS } else { FULL_LOAD_ROWS };
         loop {
-            while self.step(self.applier.draft.load.in_rows() >= max_rows || time::awake() >= end) {}
+            self.run_until(end, max_rows);
             // Each turn fetches, here or during its commit, so a batch with misses cannot starve.
             if self.applier.draft.load.in_rows() >= max_rows && self.can_overlap() {
                 return Ok(true);
@@ -125,7 +141,7 @@ impl Driver {
                 return Ok(false);
             }
             if time::awake() >= end {
-                while self.step(true) {}
+                self.run_until(end, max_rows);
                 return Ok(true);
             }
         }
@@ -150,6 +166,9 @@ impl Driver {
         if stored.as_ref().is_err_and(Error::maybe_applied) {
             self.outbox.lanes().for_each(Lane::mark_sent);
         }
+        if stored.is_err() && self.applier.has_met_old_client {
+            self.submit_heartbeats().await;
+        }
         let Some(polled) = stored? else {
             self.lose_race();
             return Ok(());
@@ -157,6 +176,15 @@ impl Driver {
         self.finish(&commit);
         self.receive(&asked, polled);
         Ok(())
+    }
+
+    /// After a standstill, a worker of release 0.3.0 evicts at once each member whose heartbeat is not in the inbox.
+    async fn submit_heartbeats(&mut self) {
+        let batches = self.outbox.heartbeats.submit(self.fitness(), Flags::default());
+        if !batches.is_empty() {
+            self.outbox.heartbeats.mark_sent();
+            drop(self.shared.server.submit(batches, false).await);
+        }
     }
 
     pub(super) fn holds_draft_until(&self, now: Instant) -> Option<Instant> {
@@ -210,7 +238,7 @@ impl Driver {
             // The connection has to send the commit, and later to read its answer.
             tokio::task::yield_now().await;
             let is_full = self.applier.draft.load.in_rows() >= FULL_LOAD_ROWS;
-            if !*is_done.borrow() && self.step(is_full) {
+            if !*is_done.borrow() && self.step(self.applier.admits(FULL_LOAD_ROWS)) {
                 continue;
             }
             if !*is_done.borrow() {

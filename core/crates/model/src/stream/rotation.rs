@@ -10,7 +10,7 @@ use super::record::EventId;
 /// A step is the time that a consumer gets before the next one asks: this many times what a request takes, within bounds.
 const REQUESTS_PER_STEP: u32 = 4;
 const MIN_STEP: Duration = Duration::from_millis(2);
-const MAX_STEP: Duration = Duration::from_millis(100);
+const MAX_STEP: Duration = Duration::from_millis(40);
 /// After this many steps, all consumers ask.
 const MAX_STEPS: u64 = 3;
 

@@ -65,8 +65,11 @@ DECLARE
     first bigint := least(cursor[1], cursor[2]);
     unread_batch bigint;
     unread_request bigint;
+    last_object bytea;
     item record;
     flags integer;
+    -- The clients with a batch that is left out, by some bytes of their ids. Their later batches must not overtake it.
+    passed_over bytea[] := '{}';
     room bigint := 2097152;
     room_for_small bigint := 262144;
 BEGIN
@@ -74,15 +77,20 @@ BEGIN
         first := least(first, (SELECT min(id + 0) FROM ponos.batches WHERE id = ANY (cursor[4:])));
     END IF;
     sort := 'b';
-    FOR item IN SELECT b.id, b.data, length(b.data) AS size, substr(b.data, 1, 2) AS front FROM ponos.batches b WHERE b.id >= first ORDER BY b.id LOOP
+    FOR item IN SELECT b.id, b.data, length(b.data) AS size, substr(b.data, 1, 8) AS front FROM ponos.batches b
+        WHERE b.id >= first ORDER BY b.id
+    LOOP
         flags := CASE WHEN item.size < 2 THEN NULL WHEN get_byte(item.front, 0) = 0 THEN get_byte(item.front, 1) END;
         IF room > 0 THEN
             -- A command is far more work than its bytes show.
             room := room - least(item.size * 16::bigint, 1048576 + item.size);
-        ELSIF flags & HEARTBEATS_FLAG > 0 OR (flags & FIRST_FLAG > 0 AND item.size <= least(small_batch_bytes, room_for_small)) THEN
+        ELSIF flags & HEARTBEATS_FLAG > 0
+            OR (item.size <= least(small_batch_bytes, room_for_small) AND substr(item.front, 3) <> ALL (passed_over))
+        THEN
             room_for_small := room_for_small - item.size;
         ELSE
             unread_batch := coalesce(unread_batch, item.id);
+            passed_over := passed_over || substr(item.front, 3);
             CONTINUE;
         END IF;
         numbers := array_remove(ARRAY[item.id, flags], NULL);
@@ -92,12 +100,13 @@ BEGIN
     first := ponos.first_request(cursor);
     IF first IS NOT NULL THEN
         sort := 'r';
-        room := 4194304;
-        FOR item IN SELECT r.id, r.fields, r.data FROM ponos.inbox r WHERE r.id >= first ORDER BY r.id LOOP
+        room := 2097152;
+        FOR item IN SELECT r.id, r.object, r.fields, r.data FROM ponos.inbox r WHERE r.id >= first ORDER BY r.id LOOP
             IF room <= 0 THEN
                 unread_request := item.id;
                 EXIT;
             END IF;
+            last_object := item.object;
             room := room - 8192 - 2 * length(item.data);
             numbers := ARRAY[item.id];
             note := item.fields::text;
@@ -106,7 +115,7 @@ BEGIN
         END LOOP;
     END IF;
     IF unread_request IS NOT NULL THEN
-        RETURN QUERY SELECT * FROM ponos.read_other_requests(unread_request);
+        RETURN QUERY SELECT * FROM ponos.read_other_requests(unread_request, last_object);
     END IF;
     sort := 'c';
     note := ponos.run() || ' ' || (ARRAY[snapshot[2]::bigint, unread_batch, unread_request] || string_to_array(snapshot[3], ',')::bigint[])::text;
@@ -114,20 +123,20 @@ BEGIN
     RETURN NEXT;
 END $$;
 
--- Behind a full page, each object gets a few more requests. So a large transaction does not hold up other pools and streams.
+-- Behind a full page, each other object gets a few requests. So a large transaction does not hold up other pools and streams.
 -- An object that has still more is named.
-CREATE FUNCTION ponos.read_other_requests(first bigint)
+CREATE FUNCTION ponos.read_other_requests(first bigint, served_object bytea)
 RETURNS TABLE (sort "char", numbers bigint[], note text, data bytea) LANGUAGE plpgsql STABLE AS $$
 DECLARE
     current_object bytea := '';
     item record;
-    room bigint := 3145728;
+    room bigint := 2097152;
     room_of_object bigint;
 BEGIN
     LOOP
         current_object := (SELECT r.object FROM ponos.inbox r WHERE r.object > current_object ORDER BY r.object LIMIT 1);
         EXIT WHEN current_object IS NULL;
-        room_of_object := least(room, 524288);
+        room_of_object := CASE WHEN current_object = served_object THEN 0 ELSE least(room, 524288) END;
         -- With "=", the planner may walk the primary key over the rows of all other objects.
         FOR item IN SELECT r.id, r.fields, r.data FROM ponos.inbox r
             WHERE (r.object, r.id) >= (current_object, first) AND r.object <= current_object ORDER BY r.object, r.id
