@@ -8,7 +8,7 @@ import psycopg
 import pytest
 from observed import finding, metric
 from ponos_testing.processes import ponos_command
-from ponos_testing.waiting import HANG_SECONDS, until, until_passes
+from ponos_testing.waiting import HANG_SECONDS, until
 
 REQUESTS = [
     "SELECT ponos.enqueue('jobs', 'echo', 'x')",
@@ -177,8 +177,8 @@ def test_a_role_that_reads_all_data_reads_the_views(db, client):
 def test_rights_that_a_restore_has_yet_to_grant_are_not_named_as_the_cause(db):
     role, login = db.add_role("web")
     db.rows("SELECT ponos.grant_to(%s, 'worker')", role)
-    with until_passes(lambda: ponos.sync.open(db.url(login=login, timeout="2s"))) as web:
-        pool = until_passes(lambda: web.pool("jobs"))
+    with ponos.sync.open(db.url(login=login, timeout="10s")) as web:
+        pool = web.pool("jobs")
         db.rows(
             f"REVOKE USAGE ON SCHEMA {db.schema} FROM {role}; ALTER TABLE ponos.eras DROP CONSTRAINT eras_pkey"
         )
