@@ -29,6 +29,8 @@ STEADY_TASKS_PER_SECOND = 200
 LIGHT_TASKS_PER_SECOND = 4
 ENQUEUE_SECONDS = 3
 OVERLOAD_SECONDS = 60
+#: More than a pool keeps by default.
+TASKS_TO_FILL_RETENTION = 110_000
 PAYLOAD = json.dumps({"sent": 0, "data": "x" * 100})
 PLAIN_INSERT = f"INSERT INTO plain (payload) VALUES ('{PAYLOAD}')"
 ENQUEUE = f"SELECT ponos.enqueue('bench', 'work', '{PAYLOAD}')"
@@ -45,6 +47,13 @@ def collect(worker: subprocess.Popen[str], reports: Reports) -> None:
         for line in worker.stdout or []:
             word, number = line.split()
             reports.put((time.monotonic(), word, int(number)))
+
+
+def wait_for_silence(reports: Reports) -> None:
+    count = -1
+    while count < reports.qsize():
+        count = reports.qsize()
+        time.sleep(1)
 
 
 class Bench:
@@ -160,16 +169,16 @@ class Bench:
             time.sleep(seconds)
             measured = list(runs.queue)[skipped:]
         # The next measurement begins without a backlog.
-        reported = 0
-        while reported < runs.qsize():
-            reported = runs.qsize()
-            time.sleep(0.5)
+        wait_for_silence(runs)
         return sum(count for _, word, count in measured if word == "done") / seconds, failures.qsize()
 
     def overload(self) -> Iterator[Sample]:
+        # From then on each task also deletes an old one. Both rates have to include that work.
+        self.fill(TASKS_TO_FILL_RETENTION)
         offered = 1_000.0
         best = 0.0
         with self.workers() as runs:
+            wait_for_silence(runs)
             while True:
                 rate, _ = self.flood(runs, offered, 4)
                 best = max(best, rate)

@@ -28,11 +28,13 @@ async fn add(tasks: &Pool, name: String, count: usize) -> Vec<Bytes> {
 
 #[test]
 fn a_slow_server_is_not_taken_for_a_dead_applier() {
-    for commit_ms in [400, 900] {
+    for commit_ms in [400, 470, 900] {
         simulate(1, async move |database| {
             let log = Log::capture();
             let _workers = workers(&database, 20).await;
             *database.commit_time.lock() = (ms(commit_ms), ms(0));
+            // Between two commits the server is not busy, and the last one looks old.
+            database.strike(0, |line| line.upload_time = ms(25));
             costs(&database);
             sleep(ms(20_000)).await;
             let costs = costs(&database);
