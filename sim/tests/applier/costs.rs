@@ -45,13 +45,13 @@ fn a_task_reaches_any_idle_worker_in_four_round_trips_and_one_flush() {
 
 #[test]
 fn a_backlog_of_a_thousand_tenants_takes_few_fetches() {
-    const TASKS: usize = 6_000;
+    const BACKLOG_TASKS: usize = 6_000;
     for kinds in [1, 20] {
         simulate(1, async move |database| {
             let (producer, tasks) = pool(&database, 9, false).await;
             let mut chance = Chance::new(1);
             let kinds: Vec<_> = (0..kinds).map(|kind| format!("k{kind}")).collect();
-            for _ in 0..TASKS / 500 {
+            for _ in 0..BACKLOG_TASKS / 500 {
                 let add = |_| {
                     let options = TaskOptions::default().tenant(format!("shop-{}", chance.below(1_000)));
                     tasks.enqueue_with(chance.pick::<String>(&kinds), "x", options)
@@ -60,7 +60,7 @@ fn a_backlog_of_a_thousand_tenants_takes_few_fetches() {
             }
             producer.close().await;
             costs(&database);
-            let (starts, mut started) = mpsc::channel(TASKS);
+            let (starts, mut started) = mpsc::channel(BACKLOG_TASKS);
             // The backlog lasts until the worker has taken a sample of all queues.
             let handler = move |_: Job| {
                 let sent = starts.try_send(());
@@ -69,12 +69,12 @@ fn a_backlog_of_a_thousand_tenants_takes_few_fetches() {
             let handlers = kinds.iter().fold(Handlers::new(), |all, kind| all.on(kind, handler.clone()));
             let (_client, tasks) = pool(&database, 0, false).await;
             let _worker = tasks.work(handlers).await.unwrap();
-            for _ in 0..TASKS {
+            for _ in 0..BACKLOG_TASKS {
                 started.recv().await;
             }
             let fetches = costs(&database).fetches;
             println!("{} kinds take {fetches} fetches", kinds.len());
-            assert!(fetches <= TASKS / 20);
+            assert!(fetches <= BACKLOG_TASKS / 20);
         });
     }
 }
@@ -138,11 +138,11 @@ fn a_crowd_of_producers_is_paced_but_a_lone_caller_is_not() {
     });
 }
 
-const EVENTS: usize = 48;
+const MEASURED_EVENTS: usize = 48;
 
 /// Serves a group on each client. Returns the numbers of those that get the events.
 async fn serve(clients: &[Ponos]) -> (Vec<ponos::stream::Serving>, mpsc::Receiver<usize>) {
-    let (handles, handled) = mpsc::channel(EVENTS);
+    let (handles, handled) = mpsc::channel(MEASURED_EVENTS);
     let mut consumers = Vec::new();
     for (number, client) in clients.iter().enumerate() {
         let handles = handles.clone();
@@ -177,9 +177,9 @@ async fn statements_for_events(consumers: usize) -> usize {
     let _applier = super::work(&clients[0].pool("p").await.unwrap(), mpsc::channel(1).0).await;
     let (_consumers, mut handled) = serve(&clients[2..]).await;
     costs(&database);
-    sleep(ms(250) * EVENTS as u32).await;
+    sleep(ms(250) * MEASURED_EVENTS as u32).await;
     let idle = costs(&database).calls;
-    let served = publish_slowly(&clients[1], &mut handled, EVENTS).await;
+    let served = publish_slowly(&clients[1], &mut handled, MEASURED_EVENTS).await;
     assert!((0..consumers).all(|number| served.contains(&number)), "{served:?}");
     costs(&database).calls - idle
 }
@@ -189,7 +189,7 @@ fn an_event_costs_postgres_about_the_same_with_twelve_consumers_as_with_two() {
     simulate(1, async |_| {
         let few = statements_for_events(2).await;
         let many = statements_for_events(12).await;
-        println!("{EVENTS} events take {few} and {many} statements");
+        println!("{MEASURED_EVENTS} events take {few} and {many} statements");
         assert!(many * 2 <= few * 3);
     });
 }
@@ -201,12 +201,12 @@ fn an_event_costs_redis_about_the_same_with_twelve_consumers_as_with_two() {
             let clients = join_all((0..=consumers).map(|_| crate::timing::client(&net, 0))).await;
             let (_consumers, mut handled) = serve(&clients[1..]).await;
             publish_slowly(&clients[0], &mut handled, events).await;
-            sleep(ms(250) * (EVENTS - events) as u32).await;
+            sleep(ms(250) * (MEASURED_EVENTS - events) as u32).await;
         });
         recorded.len()
     };
-    let [few, many] = [2, 12].map(|consumers| commands(consumers, EVENTS) - commands(consumers, 0));
-    println!("{EVENTS} events take {few} and {many} commands");
+    let [few, many] = [2, 12].map(|consumers| commands(consumers, MEASURED_EVENTS) - commands(consumers, 0));
+    println!("{MEASURED_EVENTS} events take {few} and {many} commands");
     assert!(many * 2 <= few * 3);
 }
 

@@ -88,8 +88,8 @@ impl Applier {
         }
     }
 
-    /// Takes in the news of a page of the inbox, and the batches of this client that may follow it. It leaves both for a later poll if
-    /// it has enough requests.
+    /// Queues the unseen requests and batches of an inbox page, and then this client's own batches.
+    /// If that would exceed [`MAX_REQUESTS`], it queues nothing, and a later poll brings them again.
     pub(crate) fn receive(&mut self, mut inbox: Inbox, own: impl FnOnce() -> Vec<Batch>) {
         let applied = self.sent.requests.iter().chain(&self.draft.requests).map(|(number, _)| *number);
         let known: BTreeSet<_> = applied.chain(self.requests.iter().map(|(number, _)| *number)).collect();

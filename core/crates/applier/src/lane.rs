@@ -20,10 +20,9 @@ use crate::server::{Flags, Submitted};
 /// A batch ends with the command that reaches one of these.
 const BATCH_COMMANDS: usize = 256;
 const BATCH_BYTES: usize = 1 << 20;
-/// The most open batches.
-const OPEN: usize = 4;
+const MAX_OPEN_BATCHES: usize = 4;
 /// For how long a session takes new batches.
-const SESSION: Duration = Duration::from_secs(10);
+const SESSION_DURATION: Duration = Duration::from_secs(10);
 
 pub(crate) type Caller = oneshot::Sender<Result<Answer>>;
 
@@ -121,7 +120,7 @@ impl Lane {
 
     /// Fails the commands that have waited too long, and the batches of a session that has ended.
     pub(crate) fn expire(&mut self, now: Instant) {
-        if !self.open.is_empty() && now > self.session.began + SESSION + self.timeout {
+        if !self.open.is_empty() && now > self.session.began + SESSION_DURATION + self.timeout {
             self.abandon(&maybe_applied("the server has not answered in time"));
         }
         if self.waiting.front().is_some_and(|job| job.since + self.timeout <= now) {
@@ -158,18 +157,18 @@ impl Lane {
 
     /// Puts waiting commands into batches. `clock` is the server's time.
     pub(crate) fn seal(&mut self, now: Instant, clock: u64, next_poll: u64) {
-        if self.session.is_abandoned || now >= self.session.began + SESSION {
+        if self.session.is_abandoned || now >= self.session.began + SESSION_DURATION {
             if !self.open.is_empty() || !self.has_waiting() {
                 return;
             }
             let earliest =
-                (clock + time::whole_ms(SESSION + self.timeout)).max(self.session.last.deadline + 1);
+                (clock + time::whole_ms(SESSION_DURATION + self.timeout)).max(self.session.last.deadline + 1);
             // Its deadline names a session, so the two lanes of a client must never have the same.
             let deadline = earliest.next_multiple_of(2) + u64::from(self.has_heartbeats);
             let last = BatchId { deadline, number: 0, ..self.session.last };
             self.session = Session { began: now, last, is_abandoned: false };
         }
-        while self.has_waiting() && self.open.len() < OPEN {
+        while self.has_waiting() && self.open.len() < MAX_OPEN_BATCHES {
             self.session.last.number += 1;
             let open = self.next_batch(now, next_poll);
             self.open.push_back(open);
@@ -257,10 +256,9 @@ impl Lane {
         id.deadline == self.session.last.deadline
     }
 
-    /// Takes in the outcome of a batch, unless it has one.
+    /// Takes in the outcome of a batch of its current session, unless that has one.
     pub(crate) fn settle(&mut self, id: BatchId, outcome: Outcome) {
-        let is_current = self.has_session_of(id);
-        let Some(at) = self.open.iter().position(|open| is_current && open.number == id.number) else {
+        let Some(at) = self.open.iter().position(|open| open.number == id.number) else {
             return;
         };
         match outcome {

@@ -99,7 +99,7 @@ impl Offers {
         self.0.extend(offer.map(|offer| (worker, (offer, heard))));
     }
 
-    /// Takes in what an applied command says about the life of a worker.
+    /// Records a heartbeat or a sync as proof that its worker is alive.
     pub(crate) fn hear(&mut self, command: &Command, now: u64) {
         let (worker, pool, lives) = match command {
             Command::RenewWorker(pool, worker, beat) => (*worker, pool, *beat != Command::LAST_BEAT),

@@ -29,7 +29,7 @@ const MAX_TIME_PER_ROW: Duration = Duration::from_micros(25);
 
 /// From this load on, a commit takes long enough to work on the next one meanwhile.
 const OVERLAP_LOAD_ROWS: usize = 256;
-/// From this load on, a draft is committed without further batches, if those can run meanwhile.
+/// From this load on, a draft takes only light flows, if the other batches can run during its commit.
 const PIPELINE_LOAD_ROWS: usize = 1_024;
 /// The inbox is not read during a commit with more bytes, because it still has them.
 const MAX_REREAD_BYTES: usize = 1 << 20;
@@ -108,7 +108,7 @@ impl Driver {
         Ok(is_current)
     }
 
-    /// Runs what it can without a fetch.
+    /// Runs the requests and batches that need no fetch.
     fn run_until(&mut self, mut end: Instant, max_rows: usize) {
         loop {
             let admits = if time::awake() < end { self.applier.admits(max_rows) } else { Admits::Heartbeats };
@@ -238,10 +238,10 @@ impl Driver {
             // The connection has to send the commit, and later to read its answer.
             tokio::task::yield_now().await;
             let is_full = self.applier.draft.load.in_rows() >= FULL_LOAD_ROWS;
-            if !*is_done.borrow() && self.step(self.applier.admits(FULL_LOAD_ROWS)) {
-                continue;
-            }
             if !*is_done.borrow() {
+                if self.step(self.applier.admits(FULL_LOAD_ROWS)) {
+                    continue;
+                }
                 let moment = self.moment();
                 self.applier.read_ahead(moment);
             }
