@@ -136,7 +136,11 @@ impl Connector {
         attempts.failure = opened.as_ref().err().map(Error::again);
         attempts.has_connected |= opened.is_ok();
         match &opened {
-            Ok(link) => *self.link.lock() = Some(link.clone()),
+            Ok(link) => {
+                *self.link.lock() = Some(link.clone());
+                // The fault that has broken the old link may have cut its second login too.
+                *self.second_refused.lock() = None;
+            }
             // The calls that have waited for this attempt share its failure.
             Err(error) if error.passes() => {
                 attempts.next = attempts.next.max(time::awake() + Duration::from_millis(FIRST_PAUSE_MS));
