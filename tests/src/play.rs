@@ -38,6 +38,8 @@ pub struct Play {
     pub actors: Vec<(String, Program)>,
     /// Where it is run.
     pub place: Place,
+    /// The text of the refusal at which it has to end.
+    pub refusal: Option<String>,
 }
 
 impl Play {
@@ -57,8 +59,12 @@ impl Play {
         };
         let mut stage = Stage::start(&self.actors, url)?;
         stage.server = own;
-        stage.play(&self.scenario).await?;
-        stage.finish().await
+        match (stage.play(&self.scenario).await, self.refusal) {
+            (Ok(()), None) => stage.finish().await,
+            (Ok(()), Some(refusal)) => Err(format!("it was not refused with {refusal:?}")),
+            (Err(failure), Some(refusal)) if failure.contains(&refusal) => Ok(()),
+            (Err(failure), _) => Err(failure),
+        }
     }
 }
 

@@ -30,11 +30,32 @@ pub struct Scenario {
     /// Whether a slow machine can fail it. Then it runs only with `PONOS_FULL=1`.
     #[serde(default)]
     pub real_time: bool,
+    /// With four parts, it has to end at a refusal that has this text.
+    #[serde(default)]
+    pub refused_with_parts: Option<String>,
+    /// The reason why it makes no sense with parts.
+    #[serde(default)]
+    pub needs_one_part: Option<String>,
     /// What happens, in order.
     pub steps: Vec<Step>,
 }
 
 impl Scenario {
+    /// The same with four parts for each object that this operation opens. `None` if it opens none, or chooses its parts itself.
+    #[must_use]
+    pub fn with_parts(&self, opening: &str) -> Option<Self> {
+        let opens = self.steps.iter().any(|step| step.operation == opening);
+        let names_parts = self.steps.iter().any(|step| step.args.get("parts").is_some());
+        if !opens || names_parts || self.needs_one_part.is_some() {
+            return None;
+        }
+        let mut parted = self.clone();
+        for step in parted.steps.iter_mut().filter(|step| step.operation == opening) {
+            step.args["parts"] = 4.into();
+        }
+        Some(parted)
+    }
+
     /// Whether it sets the clock of its driver's process forward.
     #[must_use]
     pub fn moves_clock(&self) -> bool {

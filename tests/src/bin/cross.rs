@@ -43,6 +43,7 @@ fn plays(files: &[scenario::File], programs: &[Program], server: &RedisServer) -
                 plays.push(Play {
                     what: format!("{}: {} [{}]", file.name, scenario.name, cast.join(" ")),
                     scenario: scenario.clone(),
+                    refusal: None,
                     actors: parts.map(|(actor, program)| (actor.to_owned(), program.clone())).collect(),
                     place: Place::Redis(server.url(), format!("{}-{number}-{turn}", file.name)),
                 });

@@ -1,8 +1,9 @@
-//! Runs the scenarios of tests/spec in each language: `scenarios [--quick|--rest] [language…] [file…]`.
+//! Runs the scenarios of tests/spec in each language: `scenarios [--quick|--rest|--parts] [language…] [file…]`.
 //!
 //! Rust plays on every engine. A binding sees no engine, so the other languages play each scenario once, on Redis if it makes
 //! sense there. With `PONOS_FULL=1` all play on every engine.
 //! `--quick` selects the plays of `make test`, and `--rest` all others.
+//! `--parts` plays those of pools and streams with four parts, in memory and on a Cluster.
 
 use std::cell::OnceCell;
 use std::process::ExitCode;
@@ -28,6 +29,7 @@ enum Engine {
 enum Share {
     Quick,
     Rest,
+    Parts,
     All,
 }
 
@@ -36,6 +38,7 @@ impl Share {
         match arguments.first().map(String::as_str) {
             Some("--quick") => Self::Quick,
             Some("--rest") => Self::Rest,
+            Some("--parts") => Self::Parts,
             _ => Self::All,
         }
     }
@@ -44,7 +47,7 @@ impl Share {
         match self {
             Self::Quick => is_quick,
             Self::Rest => !is_quick,
-            Self::All => true,
+            Self::All | Self::Parts => true,
         }
     }
 }
@@ -117,13 +120,20 @@ fn plays(files: &[File], program: &Program, servers: &Servers, share: Share) -> 
     let mut plays = Vec::new();
     for file in files {
         for (number, scenario) in file.scenarios.iter().enumerate() {
+            let has_parts = matches!(share, Share::Parts);
+            let played = if has_parts { with_parts(file, scenario) } else { Some(scenario.clone()) };
+            let Some(scenario) = &played else { continue };
             let mut engines = engines(language, file, scenario);
+            if has_parts && !ponos_tests::is_full() {
+                engines.retain(|engine| matches!(engine, Engine::Memory | Engine::Cluster));
+            }
             engines.retain(|engine| share.includes(is_quick(language, scenario, *engine)));
             for engine in engines {
                 let actors = actors(language, scenario, engine);
                 plays.push(Play {
                     what: format!("{} on {engine:?}, {}: {}", language.name(), file.name, scenario.name),
                     scenario: scenario.clone(),
+                    refusal: scenario.refused_with_parts.clone().filter(|_| has_parts),
                     actors: actors.into_iter().map(|actor| (actor, program.clone())).collect(),
                     place: servers.place(engine, format!("{}-{}-{number}", language.name(), file.name)),
                 });
@@ -131,6 +141,11 @@ fn plays(files: &[File], program: &Program, servers: &Servers, share: Share) -> 
         }
     }
     plays
+}
+
+fn with_parts(file: &File, scenario: &Scenario) -> Option<Scenario> {
+    let primitive = ["pool", "stream"].into_iter().find(|primitive| file.name.starts_with(primitive))?;
+    scenario.with_parts(&format!("client.{primitive}"))
 }
 
 fn plays_on_all_engines(language: Language) -> bool {

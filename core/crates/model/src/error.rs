@@ -116,6 +116,14 @@ struct Inner {
 pub type Result<T, E = Error> = std::result::Result<T, E>;
 
 impl Error {
+    /// The same error, with some words in front of its message.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn prefixed(mut self, words: &str) -> Self {
+        self.0.message = format!("{words}: {}", self.message());
+        self
+    }
+
     /// An error of this kind, not yet placed. Control characters of the message are escaped, and it is cut to 2,000 bytes.
     #[must_use]
     pub fn new(kind: ErrorKind, message: impl Into<String>) -> Self {

@@ -20,6 +20,7 @@ pub mod map;
 pub mod name;
 pub mod number;
 pub mod op_id;
+pub mod parts;
 pub mod policy;
 pub mod samples;
 pub mod store_time;
