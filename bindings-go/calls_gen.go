@@ -3510,6 +3510,10 @@ type Pool[T any] struct{ coded[T] }
 //   - [Lease]: how long a worker keeps its tasks without a heartbeat. Default: the stored time, or 5 s.
 //   - [Inspect]: it is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and
 //     also by a user who may only read.
+//   - [Parts]: into how many parts it is divided, so that it can use that many shards of Redis Cluster. Default: the stored
+//     number, or 1.
+//   - [SpreadTenants]: a pool with parts spreads the tasks of each tenant by key, as it does with tasks that have no
+//     tenant. That is for a tenant that is too large for one shard.
 func (o opener) Pool(ctx context.Context, name string, options ...PoolOption) (*Pool[[]byte], error) {
 	codec, given := o.opening(named(options))
 	read := func(a *answer) *Pool[[]byte] { return &Pool[[]byte]{coded[[]byte]{newHandle(a.handle(), name), codec}} }

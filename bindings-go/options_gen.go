@@ -929,6 +929,14 @@ func Slots(n int) PoolOption { return option{"slots", n} }
 // Lease: how long a worker keeps its tasks without a heartbeat. Default: the stored time, or 5 s.
 func Lease(d time.Duration) PoolOption { return option{"lease", d} }
 
+// Parts: into how many parts it is divided, so that it can use that many shards of Redis Cluster. Default: the stored
+// number, or 1.
+func Parts(n int) PoolOption { return option{"parts", n} }
+
+// SpreadTenants: a pool with parts spreads the tasks of each tenant by key, as it does with tasks that have no tenant.
+// That is for a tenant that is too large for one shard.
+func SpreadTenants() PoolOption { return option{"spread_tenants", true} }
+
 // InScope: the scope that it was opened in. Default: it was opened by the client itself.
 func InScope(name string) DestroyOption { return option{"in_scope", name} }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "eaa009dad642102c"
+var schema = "b9e8e4dc269362b8"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -1442,6 +1442,8 @@ type PoolInfo struct {
 	// OnDeadBacklog: how many dead letters have waited for over a minute for OnDead. That needs a worker of release 0.4.0
 	// or later.
 	OnDeadBacklog uint64
+	// Parts: into how many parts it is divided.
+	Parts int
 }
 
 func readPoolInfo(a *answer) (r PoolInfo) {
@@ -1457,6 +1459,7 @@ func readPoolInfo(a *answer) (r PoolInfo) {
 	r.Blocked = all(readBlockedTasks)(a)
 	r.Unexamined = a.u64()
 	r.OnDeadBacklog = a.u64()
+	r.Parts = int(a.u64())
 	return r
 }
 

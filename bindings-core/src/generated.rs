@@ -3608,8 +3608,14 @@ impl Options for api::PauseOptions {
 }
 
 impl Options for api::PoolOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] =
-        &[("slots", None), ("lease", None), ("inspect", None), ("scope", Some(<String as Argument>::WANTED))];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
+        ("slots", None),
+        ("lease", None),
+        ("inspect", None),
+        ("scope", Some(<String as Argument>::WANTED)),
+        ("parts", None),
+        ("spread_tenants", None),
+    ];
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self {
@@ -3617,6 +3623,8 @@ impl Options for api::PoolOptions {
             lease: args.option("lease")?,
             inspect: args.option("inspect")?,
             scope: args.option("scope")?,
+            parts: args.option("parts")?,
+            spread_tenants: args.option("spread_tenants")?,
         })
     }
 }
@@ -4656,6 +4664,7 @@ impl From<ponos::pool::PoolInfo> for Plain {
             Self::List(of.blocked.into_iter().map(Into::into).collect()),
             of.unexamined.into(),
             of.on_dead_backlog.into(),
+            of.parts.into(),
         ])
     }
 }

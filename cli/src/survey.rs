@@ -55,6 +55,11 @@ async fn examine(
     };
     let (summary, problems) = match read {
         Ok(read) => read,
+        Err(error) if error.is_of_part() => {
+            let remedy = "bring its shard back; the other parts go on meanwhile";
+            let problem = Problem::new(Severity::Critical, "part_missing", explain(&error), remedy);
+            (json!({ "error": explain(&error) }), vec![problem])
+        }
         Err(error) => match error.kind() {
             ErrorKind::NotFound => return Ok(None),
             ErrorKind::Timeout | ErrorKind::Unavailable | ErrorKind::Closed => return Err(error),

@@ -165,7 +165,7 @@ pub(crate) struct Handle<T: SharedState> {
 }
 
 impl<T: SharedState> Handle<T> {
-    /// The only handle of an object that is inspected.
+    /// The only handle of an object that is inspected, or the handle of a part.
     pub(crate) fn apart(shared: Arc<T>, client: &ClientContext) -> Arc<Self> {
         let object = OpenObject::new(shared, client);
         object.add(&mut object.handles.lock(), true)
@@ -192,7 +192,7 @@ impl<T: SharedState> Handle<T> {
         }
     }
 
-    fn refuse_calls(&self) {
+    pub(crate) fn refuse_calls(&self) {
         self.calls.close();
         self.end.send_replace(true);
     }

@@ -36,6 +36,11 @@ pub struct PoolOptions {
     pub inspect: bool,
     /// The scope of the pool.
     pub scope: Needed<String>,
+    /// Into how many parts it is divided, so that it can use that many shards of Redis Cluster. Default: the stored number, or 1.
+    pub parts: Option<usize>,
+    /// A pool with parts spreads the tasks of each tenant by key, as it does with tasks that have no tenant. That is for a tenant that is
+    /// too large for one shard.
+    pub spread_tenants: bool,
 }
 
 /// Options of a task.
@@ -803,6 +808,8 @@ impl PoolOptions {
             options = options.lease(lease);
         }
         options.inspect = self.inspect;
+        options.parts = self.parts;
+        options.spread_tenants = self.spread_tenants;
         options
     }
 }

@@ -473,6 +473,10 @@ public class Client internal constructor(
      * @param inspect It is opened as an operator's tool needs it: only if it exists, whatever options and
      * codec it has, and also by a user who may only read.
      * @param scope The scope of the pool.
+     * @param parts Into how many parts it is divided, so that it can use that many shards of Redis
+     * Cluster. Default: the stored number, or 1.
+     * @param spreadTenants A pool with parts spreads the tasks of each tenant by key, as it does with
+     * tasks that have no tenant. That is for a tenant that is too large for one shard.
      */
     public suspend fun <T : Any> pool(
         name: String,
@@ -481,12 +485,16 @@ public class Client internal constructor(
         lease: Duration? = null,
         inspect: Boolean = false,
         scope: String = Unset.TEXT,
+        parts: Int? = null,
+        spreadTenants: Boolean = false,
     ): Pool<T> {
         val options = listOf<Any?>(
             slots,
             lease,
             inspect,
             Unset.orNull(scope),
+            parts,
+            spreadTenants,
         )
         val answer = handle.call("client.pool", name, codec.name, options)
         return Pool(answer.asHandle(), codec)

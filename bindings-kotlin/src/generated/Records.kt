@@ -1132,6 +1132,8 @@ public data class PoolInfo internal constructor(
      * 0.4.0 or later.
      */
     val onDeadBacklog: Long,
+    /** Into how many parts it is divided. */
+    val parts: Int,
 )
 
 internal fun Any?.asPoolInfo(): PoolInfo {
@@ -1146,6 +1148,7 @@ internal fun Any?.asPoolInfo(): PoolInfo {
         blocked = raw[6].asListOf { it.asBlockedTasks() },
         unexamined = raw[7].asUnsigned(),
         onDeadBacklog = raw[8].asUnsigned(),
+        parts = raw[9].asCount(),
     )
 }
 

@@ -527,6 +527,16 @@ export interface PoolOptions<T = Uint8Array> extends CallOptions {
    * also by a user who may only read.
    */
   inspect?: boolean | undefined;
+  /**
+   * Into how many parts it is divided, so that it can use that many shards of Redis Cluster. Default: the
+   * stored number, or 1.
+   */
+  parts?: number | undefined;
+  /**
+   * A pool with parts spreads the tasks of each tenant by key, as it does with tasks that have no tenant. That
+   * is for a tenant that is too large for one shard.
+   */
+  spreadTenants?: boolean | undefined;
 }
 
 /** How an event is published. */

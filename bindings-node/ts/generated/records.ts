@@ -1344,6 +1344,8 @@ export interface PoolInfo {
    * later.
    */
   readonly onDeadBacklog: number;
+  /** Into how many parts it is divided. */
+  readonly parts: number;
 }
 
 /** @internal As it crosses the border. */
@@ -1357,6 +1359,7 @@ export type PoolInfoFields = [
   blocked: BlockedTasksFields[],
   unexamined: bigint,
   onDeadBacklog: bigint,
+  parts: number,
 ];
 
 /** @internal */
@@ -1370,6 +1373,7 @@ export const poolInfo = ([
   blocked,
   unexamined,
   onDeadBacklog,
+  parts,
 ]: PoolInfoFields): PoolInfo =>
   data({
     codec,
@@ -1381,6 +1385,7 @@ export const poolInfo = ([
     blocked: blocked.map(blockedTasks),
     unexamined: Number(unexamined),
     onDeadBacklog: Number(onDeadBacklog),
+    parts,
   });
 
 /** The numbers of a pool at one moment, summed over its kinds. */

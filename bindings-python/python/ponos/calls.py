@@ -331,6 +331,8 @@ class ScopeCalls(Held[Any]):
         slots: int | None = ...,
         lease: float | timedelta | None = ...,
         inspect: bool = ...,
+        parts: int | None = ...,
+        spread_tenants: bool = ...,
     ) -> Opening[Pool[bytes]]:
         """Opens a worker pool, and creates it if it does not exist. If one client opens a name twice, it gets another
         handle of it. Use it with `async with`, or `await` it.
@@ -340,6 +342,8 @@ class ScopeCalls(Held[Any]):
             slots: Into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default: the stored number, or 1,024.
             lease: How long a worker keeps its tasks without a heartbeat. In seconds. Default: the stored time, or 5 s.
             inspect: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and also by a user who may only read.
+            parts: Into how many parts it is divided, so that it can use that many shards of Redis Cluster. Default: the stored number, or 1.
+            spread_tenants: A pool with parts spreads the tasks of each tenant by key, as it does with tasks that have no tenant. That is for a tenant that is too large for one shard.
 
         Errors: `InvalidError` for a bad name (as for streams), another codec than the pool has, or other options than
         it was created with; `ClosedError`, `TimeoutError`, `UnavailableError`.
@@ -360,6 +364,8 @@ class ScopeCalls(Held[Any]):
         slots: int | None = ...,
         lease: float | timedelta | None = ...,
         inspect: bool = ...,
+        parts: int | None = ...,
+        spread_tenants: bool = ...,
     ) -> Opening[Pool[V]]: ...
 
     def pool(
@@ -370,6 +376,8 @@ class ScopeCalls(Held[Any]):
         slots: int | None = None,
         lease: float | timedelta | None = None,
         inspect: bool = False,
+        parts: int | None = None,
+        spread_tenants: bool = False,
     ) -> Opening[Pool[Any]]:
         """Opens a worker pool, and creates it if it does not exist. If one client opens a name twice, it gets another
         handle of it. Use it with `async with`, or `await` it.
@@ -379,6 +387,8 @@ class ScopeCalls(Held[Any]):
             slots: Into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default: the stored number, or 1,024.
             lease: How long a worker keeps its tasks without a heartbeat. In seconds. Default: the stored time, or 5 s.
             inspect: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and also by a user who may only read.
+            parts: Into how many parts it is divided, so that it can use that many shards of Redis Cluster. Default: the stored number, or 1.
+            spread_tenants: A pool with parts spreads the tasks of each tenant by key, as it does with tasks that have no tenant. That is for a tenant that is too large for one shard.
 
         Errors: `InvalidError` for a bad name (as for streams), another codec than the pool has, or other options than
         it was created with; `ClosedError`, `TimeoutError`, `UnavailableError`.
@@ -389,7 +399,11 @@ class ScopeCalls(Held[Any]):
             task = await mails.enqueue("send", {"to": "ann"}, key="ann")
             assert (await task.info()).state == "queued"
         """
-        return Opening(self._opened("client.pool", name, codec, [slots, lease, inspect, self._scope]))
+        return Opening(
+            self._opened(
+                "client.pool", name, codec, [slots, lease, inspect, parts, spread_tenants, self._scope]
+            )
+        )
 
 
 class ClientCalls:

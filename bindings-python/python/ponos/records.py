@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "eaa009dad642102c"
+SCHEMA = "b9e8e4dc269362b8"
 
 
 class Announcement(Data, Generic[V]):
@@ -802,6 +802,8 @@ class PoolInfo(Data):
     """How many dead letters have waited for over a minute for `on_dead`. That needs a worker of release 0.4.0 or
     later.
     """
+    parts: int = 0
+    """Into how many parts it is divided."""
 
     @classmethod
     def _of(cls, found: Any) -> PoolInfo:
@@ -815,6 +817,7 @@ class PoolInfo(Data):
             [BlockedTasks._of(each) for each in found[6]],
             found[7],
             found[8],
+            found[9],
         )
 
 

@@ -62,12 +62,7 @@ impl Scope {
     pub async fn destroy_pool(&self, name: &str) -> Result<bool> {
         self.client.inner.pools.close(&ObjectKey::new(&self.name, name, "")).await;
         let id = PoolId { scope: self.name.clone(), name: name.to_owned() };
-        self.destroy(
-            "client.destroy_pool",
-            name,
-            pool::Shared::destroy(&*self.client.inner.context.engine, id),
-        )
-        .await
+        self.destroy("client.destroy_pool", name, pool::destroy(&*self.client.inner.context.engine, id)).await
     }
 
     async fn destroy(

@@ -11,7 +11,7 @@ use ponos_model::map::event::Event;
 use ponos_model::map::filter::Filter;
 use ponos_model::map::op::{Condition, Op};
 use ponos_model::map::value::Position;
-use ponos_model::name;
+use ponos_model::{name, parts};
 use ponos_store::object::{Kind, Object};
 
 use super::{Ponos, Scope};
@@ -35,6 +35,10 @@ impl Ponos {
         let placed = |error: Error| error.at("client.objects", "");
         let _pass = self.enter().map_err(placed)?;
         let mut listing = self.inner.context.engine.objects().await.map_err(placed)?;
+        // By its parts, an object is also listed while the shard of its directory is down.
+        for object in &mut listing.objects {
+            object.scope = parts::owner_of(&object.scope).unwrap_or(&object.scope).to_owned();
+        }
         listing.objects.sort_unstable();
         listing.objects.dedup();
         Ok(listing)

@@ -1,11 +1,13 @@
 //! A client's metrics: those of the objects that it has open, and on request those of all that the server holds.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use ponos_base::metrics::{Exposition, Labels, names};
 use ponos_engine::{ClientStatus, Listing, ObjectInfo, ObjectKind};
 use ponos_macros::boxed;
 use ponos_model::error::{ErrorKind, Result};
+use ponos_model::parts;
 
 use super::Ponos;
 use super::registry::Registry;
@@ -58,7 +60,12 @@ impl Ponos {
         for (labels, pool) in out.bounded(open(&inner.pools)) {
             pool.meters.expose(&mut out, &labels);
         }
-        let mut losses = inner.context.engine.losses();
+        let mut losses = BTreeMap::<_, u64>::new();
+        for (mut object, count) in inner.context.engine.losses() {
+            object.scope = parts::owner_of(&object.scope).unwrap_or(&object.scope).to_owned();
+            *losses.entry(object).or_default() += count;
+        }
+        let mut losses = Vec::from_iter(losses);
         losses.sort_by_key(|(_, count)| *count == 0); // the bound must not hide a loss
         for (object, count) in out.bounded(losses) {
             out.add(&names::LOSSES, &Labels::of(&object.scope, object.kind.as_str(), &object.name), count);
@@ -77,6 +84,10 @@ impl Ponos {
                 let is_extra = !Exposition::is_within_bound(position);
                 // One bad object must not silence the alerts of all others.
                 let Err(error) = self.expose_object(out, object, tenants, is_extra).await else { continue };
+                if error.is_of_part() {
+                    out.add(&names::PART_MISSING, &Labels::of(&object.scope, kind.as_str(), &object.name), 1);
+                    continue;
+                }
                 if matches!(error.kind(), ErrorKind::Closed | ErrorKind::Timeout | ErrorKind::Unavailable) {
                     return Err(error);
                 }

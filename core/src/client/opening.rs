@@ -68,11 +68,10 @@ impl Ponos {
         options.check()?;
         let client = &self.inner.context;
         let id = PoolId { scope: scope.to_owned(), name: name.to_owned() };
-        let open = || pool::Shared::open(client, id.clone(), options.clone());
-        let pool =
-            |shared| Pool { shared, tenant: "".into(), names_tenant: false, middleware: Default::default() };
+        ponos_model::parts::check(scope, options.parts.unwrap_or(1))?;
+        let open = || pool::open(client, &id, &options);
         if options.inspect {
-            return Ok(pool(Handle::apart(client.through_outages(open).await?, client)));
+            return Pool::new(Handle::apart(client.through_outages(open).await?, client), client, &options);
         }
         let key = ObjectKey::new(scope, name, "");
         let handle = client.through_outages(|| self.inner.pools.handle(&key, client, open)).await?;
@@ -80,7 +79,7 @@ impl Ponos {
         if handle.options().settings() != options.settings() {
             return Err(differs("pool", handle.options().listed(), options.listed()));
         }
-        Ok(pool(handle))
+        Pool::new(handle, client, &options)
     }
 }
 

@@ -97,11 +97,13 @@ impl Task {
     #[boxed]
     pub async fn attempts(&self) -> Result<Vec<Attempt>> {
         let attempts = async {
-            let _pass = self.shared.enter()?;
+            let _pass = self.enter().await?;
             let task = self.shared.or_gone(self.shared.task(&self.id).await?).await?;
             let keys = [part::ERROR, part::FAILURES].map(|name| keys::parts(&task).then(name));
             let (mut parts, head) = (self.shared.get(&keys).await?, &task.head);
-            let name = |worker: u64| if worker == 0 { String::new() } else { format!("{worker:x}") };
+            let name = |worker: u64| {
+                if worker == 0 { String::new() } else { format!("{:x}", self.shared.role.public_id(worker)) }
+            };
             let failures = with_errors(parts.pop().flatten(), parts.pop().flatten());
             let is_listed = failures.last().is_some_and(|(failure, _)| failure.fence >= head.fence);
             let places = self.shared.places(&task, &failures).await?;

@@ -43,6 +43,9 @@ impl Pool {
     /// ```
     #[boxed]
     pub async fn backlog(&self) -> Result<Vec<Backlog>> {
+        if let Some(whole) = self.parts() {
+            return whole.backlog().await.map_err(|error| error.at("pool.backlog", self.name()));
+        }
         let (now, mut classes) = (self.shared.engine.now(), BTreeMap::new());
         let read = async {
             let _pass = self.shared.enter()?;

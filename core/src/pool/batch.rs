@@ -127,7 +127,11 @@ impl Pool {
             let last = options.then.map(|(kind, payload)| {
                 self.prepare(&kind, vec![payload], last_options(&new.options, options.then_options)?)
             });
-            self.add_batch(&new, last.transpose()?).await
+            let last = last.transpose()?;
+            if let Some((whole, last)) = self.parts().zip(last.as_ref()) {
+                whole.check_batch(&new.options, &last.options)?;
+            }
+            self.part_for(&new).await?.add_batch(&new, last).await
         };
         added.await.map_err(|error| error.at("pool.enqueue_many", self.name()))
     }

@@ -36,7 +36,7 @@ pub struct BulkResult {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Action {
+pub(super) enum Action {
     Resume,
     Cancel,
     Delete,
@@ -136,13 +136,16 @@ impl Pool {
     }
 
     #[boxed]
-    async fn sweep(
+    pub(super) async fn sweep(
         &self,
         action: Action,
         filter: &TaskFilter,
         states: &[State],
         dry_run: bool,
     ) -> Result<BulkResult> {
+        if let Some(whole) = self.parts() {
+            return whole.sweep(action, filter, states, dry_run).await;
+        }
         let mut scan = Scan::open(self, filter, states, Order::OldestFirst).await?;
         let (mut matched, mut changed) = (0, 0);
         let mut cascade = Cascade::default();

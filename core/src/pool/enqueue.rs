@@ -18,7 +18,6 @@ use tracing::Instrument;
 
 use super::Pool;
 use super::options::{TaskOptions, check_name};
-use super::patience::with_room;
 use super::task::Task;
 
 /// Tasks that are about to be added: see [`Pool::before_enqueue`].
@@ -102,7 +101,8 @@ impl Pool {
     ) -> Result<Task> {
         let added = async {
             let _pass = self.shared.enter()?;
-            self.add_one(self.prepare(kind, vec![payload.into()], options)?, false, Claim::default()).await
+            let new = self.prepare(kind, vec![payload.into()], options)?;
+            self.part_for(&new).await?.add_one(new, false, Claim::default()).await
         };
         added
             .instrument(span("pool.enqueue", self.name()))
@@ -200,7 +200,11 @@ impl Pool {
 
     /// The id of one task or resident, and the command that adds it.
     pub(super) fn add_of_one(&self, new: &NewTasks, is_resident: bool) -> (TaskId, Add) {
-        let name = new.options.id.as_deref().map_or_else(|| self.shared.new_name(), Into::into);
+        let name = new
+            .options
+            .id
+            .as_deref()
+            .map_or_else(|| self.shared.new_task_name(&new.options.tenant), Into::into);
         let id = task::id(&new.options.tenant, &name);
         let add = self.command(new, std::slice::from_ref(&id), is_resident);
         (id, add)
@@ -224,7 +228,7 @@ impl Pool {
         let began = self.shared.engine.now();
         let command = Arc::new(Command::Add(add));
         let calls = &self.shared.meters.enqueues;
-        let attempts = with_room(new.options.wait_for_room, || self.shared.apply_counting(command.clone()));
+        let attempts = self.with_room(new, || self.shared.apply_counting(command.clone()));
         let (Reply::Existing(id), is_repeat) = calls.end(calls.begin(), attempts.await)? else {
             return Ok(None);
         };

@@ -78,6 +78,9 @@ impl Pool {
     #[boxed]
     pub async fn error_groups(&self, filter: &TaskFilter) -> Result<Vec<ErrorGroup>> {
         let groups = async {
+            if let Some(whole) = self.parts() {
+                return whole.error_groups(filter).await;
+            }
             drop(self.shared.enter()?);
             let filter = TaskFilter { cursor: None, scan: None, ..filter.clone() };
             let states = [State::Dead, State::Parked, State::Retrying];

@@ -8,6 +8,7 @@ use ponos_pool_model::pool::records::{State, Task};
 use ponos_pool_model::pool::task::{Options, is_shadow};
 
 use super::info::{TaskState, reason};
+use super::parts::Role;
 use super::shared::Shared;
 
 /// How many payloads one call reads, and about how many bytes.
@@ -156,12 +157,13 @@ impl TaskFilter {
         !is_shadow(id) && (allows(self.id.as_ref(), id) || allows(self.id.as_ref(), own))
     }
 
-    fn matches_head(&self, Task { head, spec, .. }: &Task) -> bool {
+    fn matches_head(&self, Task { head, spec, .. }: &Task, role: &Role) -> bool {
         let time =
             if head.state.has_ended() || head.state == State::Parked { head.at } else { head.order } / 1_000;
         let is_worker = |id: &String| {
             matches!(head.state, State::Running | State::Done)
-                && u64::from_str_radix(id, 16) == Ok(head.worker)
+                && u64::from_str_radix(id, 16)
+                    .is_ok_and(|id| role.public_id(id) == role.public_id(head.worker))
         };
         allows(self.kind.as_ref(), &spec.kind)
             && allows(self.tenant.as_ref(), &spec.tenant)
@@ -176,7 +178,7 @@ impl Shared {
     /// Those of these tasks that match. Errors and payloads are read only if all else matches.
     #[boxed]
     pub(super) async fn matching(&self, filter: &TaskFilter, mut tasks: Vec<Task>) -> Result<Vec<Task>> {
-        tasks.retain(|task| filter.matches_head(task));
+        tasks.retain(|task| filter.matches_head(task, &self.role));
         if filter.error.is_some() || filter.error_pattern.is_some() {
             tasks.retain(|task| task.head.has_parts || reason(task, None).is_some());
             let mut errors = self.errors(&tasks).await?.into_iter();

@@ -56,6 +56,9 @@ impl Pool {
     #[boxed]
     pub async fn find(&self, filter: &TaskFilter, most: usize) -> Result<TaskPage> {
         let found = async {
+            if let Some(whole) = self.parts() {
+                return whole.find(filter, most).await;
+            }
             drop(self.shared.enter()?);
             let (mut scan, mut found) =
                 (Scan::open(self, filter, &SEARCHED, Order::NewestFirst).await?, Vec::new());
@@ -84,6 +87,9 @@ impl Pool {
     #[boxed]
     pub async fn events(&self, cursor: Option<&str>, wait: Duration) -> Result<TaskPage> {
         let found = async {
+            if let Some(whole) = self.parts() {
+                return whole.events(cursor, wait).await;
+            }
             drop(self.shared.enter()?);
             let mut stamp = match cursor.filter(|cursor| !cursor.is_empty()) {
                 Some(cursor) => cursor.parse().map_err(|_| wrong_cursor(cursor))?,

@@ -74,6 +74,9 @@ impl Pool {
     #[boxed]
     pub async fn history(&self) -> Result<Vec<PoolSample>> {
         let history = async {
+            if let Some(whole) = self.parts() {
+                return whole.history().await;
+            }
             let _pass = self.shared.enter()?;
             let notes = self.shared.notes().await?;
             Ok(Samples::decode(&notes.samples).0.iter().map(PoolSample::new).collect())

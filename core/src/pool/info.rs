@@ -283,7 +283,7 @@ impl Shared {
                 progress: progress.unwrap_or_default(),
                 priority: spec.priority,
                 worker: (matches!(head.state, State::Running | State::Done) && head.worker != 0)
-                    .then_some(head.worker),
+                    .then_some(self.role.public_id(head.worker)),
                 enqueued: Deadline::new(head.order / 1_000),
                 due: Deadline::new(head.at).filter(|_| head.state.is_timed() && head.at < NEVER),
                 started: started(head),
@@ -322,7 +322,7 @@ impl Task {
     #[boxed]
     pub async fn info(&self) -> Result<TaskInfo> {
         let info = async {
-            let _pass = self.shared.enter()?;
+            let _pass = self.enter().await?;
             let task = self.shared.or_gone(self.shared.task(&self.id).await?).await?;
             self.shared.infos(&[task]).await?.pop().ok_or_else(gone)
         };
@@ -344,6 +344,9 @@ impl Pool {
     #[boxed]
     pub async fn tasks(&self, state: TaskState, most: usize) -> Result<Vec<(Task, TaskInfo)>> {
         let found = async {
+            if let Some(whole) = self.parts() {
+                return whole.tasks(state, most).await;
+            }
             let _pass = self.shared.enter()?;
             self.with_infos(self.shared.first_tasks(state, most).await?).await
         };
@@ -358,6 +361,9 @@ impl Pool {
     #[boxed]
     pub async fn resume_all(&self, state: TaskState, most: usize) -> Result<usize> {
         let resumed = async {
+            if let Some(whole) = self.parts() {
+                return whole.resume_all(state, most).await;
+            }
             if !matches!(state, TaskState::Dead | TaskState::Parked | TaskState::Retrying) {
                 let state = state.as_str();
                 return Err(Error::invalid(format!("state={state} must be dead, parked or retrying")));

@@ -63,6 +63,7 @@ impl Shared {
                 limit,
                 bounds,
                 paused,
+                elsewhere: Account::default(),
                 account: account.and_then(Account::decode).unwrap_or_default(),
             }
         });
@@ -99,6 +100,9 @@ impl Pool {
             if *whose == Whose::Pool && limit != (Limit { waiting: limit.waiting, ..Limit::default() }) {
                 return Err(Error::invalid("a whole pool limits only how many tasks wait"));
             }
+            if let Some(whole) = self.parts() {
+                return whole.limit(whose.checked_key()?, limit.bounds()).await;
+            }
             match self.shared.apply(Command::Limit((whose.checked_key()?.into(), limit.bounds()))).await {
                 Err(error) if error.kind() == ErrorKind::Conflict => Err(Error::conflict(
                     "ponos 0.2.0 has used the pool within the last minute, and cannot limit the key of one tenant: upgrade all its programs first",
@@ -115,6 +119,9 @@ impl Pool {
     #[boxed]
     pub async fn limits(&self) -> Result<Vec<LimitInfo>> {
         let limits = async {
+            if let Some(whole) = self.parts() {
+                return whole.limits().await;
+            }
             let (_pass, pause) = (self.shared.enter()?, keys::pause(""));
             let name = |(row, _): (Bytes, Bytes)| Whose::of_key(row.strip_prefix(&pause[..]).unwrap_or(&row));
             let names: BTreeSet<Whose> =
@@ -147,7 +154,8 @@ impl Pool {
             let _pass = self.shared.enter()?;
             check_name("tenant", tenant)?;
             check_group(group)?;
-            self.shared.apply(Command::Assign((tenant.into(), group.into()))).await.map(drop)
+            self.apply_under(&keys::tenant_limit(tenant), Command::Assign((tenant.into(), group.into())))
+                .await
         };
         assigned.await.map_err(|error: Error| error.at("pool.assign_tenant", self.name()))
     }
@@ -158,6 +166,9 @@ impl Pool {
     #[boxed]
     pub async fn counts(&self) -> Result<Vec<Count>> {
         let counts = async {
+            if let Some(whole) = self.parts() {
+                return whole.counts().await;
+            }
             let _pass = self.shared.enter()?;
             let count = |(key, account): (Bytes, Bytes)| {
                 let whose =

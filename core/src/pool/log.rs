@@ -37,7 +37,7 @@ impl Task {
     #[boxed]
     pub async fn logs(&self) -> Result<TaskLog> {
         let log = async {
-            let _pass = self.shared.enter()?;
+            let _pass = self.enter().await?;
             let task = self.shared.or_gone(self.shared.task(&self.id).await?).await?;
             let stored = self.shared.get(&[keys::parts(&task).then(part::LOG)]).await?.pop().flatten();
             let (dropped, entries) = log::read(stored.unwrap_or_default());

@@ -17,7 +17,7 @@ use super::Pool;
 use super::checkpoints::OLD_RELEASE;
 use super::enqueue::{NewTasks, explain_refusal};
 use super::options::TaskOptions;
-use super::patience::{Patience, with_room};
+use super::patience::Patience;
 use super::task::Task;
 
 /// The name of a checkpoint also has to hold the numbers of a message and of its time-outs.
@@ -57,12 +57,13 @@ impl Task {
             self.post(name, &Envelope { message, answer_by, ..Envelope::default() }, None).await?;
             Ok(self.id.clone())
         };
+        drop(self.enter().await.map_err(self.at("task.ask"))?);
         self.shared.ask("task", payload.into(), timeout, post).await.map_err(self.at("task.ask"))
     }
 
     #[boxed]
     async fn post(&self, name: &str, envelope: &Envelope, start: Option<&Add>) -> Result<()> {
-        let _pass = self.shared.enter()?;
+        let _pass = self.enter().await?;
         let shared = &self.shared;
         check_mailbox(name)?;
         shared.check_size("the message", &envelope.message.payload)?;
@@ -113,8 +114,8 @@ impl Pool {
         options: TaskOptions,
     ) -> Result<Task> {
         let sent = async {
-            self.post_with_start(self.prepare(kind, vec![payload.into()], options)?, name, message.into())
-                .await
+            let new = self.prepare(kind, vec![payload.into()], options)?;
+            self.part_for(&new).await?.post_with_start(new, name, message.into()).await
         };
         sent.await.map_err(|error| error.at("pool.enqueue_and_notify", self.name()))
     }
@@ -132,11 +133,10 @@ impl Pool {
         let task = self.handle(id);
         let mut patience = Patience::new(self.shared.timeout);
         loop {
-            let refusal =
-                match with_room(new.options.wait_for_room, || task.post(name, &envelope, Some(&add))).await {
-                    Err(error) if error.kind() == ErrorKind::Conflict => error,
-                    sent => return sent.map(|()| task),
-                };
+            let refusal = match self.with_room(&new, || task.post(name, &envelope, Some(&add))).await {
+                Err(error) if error.kind() == ErrorKind::Conflict => error,
+                sent => return sent.map(|()| task),
+            };
             match self.shared.task(&task.id).await? {
                 Some(other) if other.spec.kind != new.kind || other.is_resident() => {
                     return Err(explain_refusal(&new, false, refusal));

@@ -47,6 +47,7 @@ mod metrics;
 mod options;
 mod overview;
 mod parents;
+mod parts;
 mod patience;
 mod pause;
 mod readiness;
@@ -100,6 +101,7 @@ pub use whose::Whose;
 pub use worker::{Done, Handlers, Job, Letter, Next, Resident, Turn, Worker};
 pub use workers::WorkerInfo;
 
+pub(crate) use parts::{destroy, open};
 pub(crate) use shared::Shared;
 
 use std::sync::Arc;

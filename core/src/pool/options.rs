@@ -41,13 +41,21 @@ pub struct PoolOptions {
     /// Whether it is opened as an operator's tool needs it: only if it exists, with whatever options and codec it has, and also
     /// by a user who may only read. Such a handle runs no worker, and is independent of others of the same pool.
     pub inspect: bool,
+    /// Into how many parts it is divided, so that it can use that many shards of Redis Cluster. Default: the stored number, or 1.
+    pub parts: Option<usize>,
+    /// Whether a pool with parts spreads the tasks of each tenant by key, as it does with tasks that have no tenant. That is for a
+    /// tenant that is too large for one shard. Default: as stored, or each tenant is in one part.
+    pub spread_tenants: bool,
     names_slots: bool,
     names_lease: bool,
 }
 
 impl PartialEq for PoolOptions {
     fn eq(&self, other: &Self) -> bool {
-        self.listed() == other.listed() && self.inspect == other.inspect
+        self.listed() == other.listed()
+            && self.inspect == other.inspect
+            && self.parts == other.parts
+            && self.spread_tenants == other.spread_tenants
     }
 }
 
@@ -58,6 +66,8 @@ impl Default for PoolOptions {
             lease: Duration::from_secs(5),
             codec: "bytes".to_owned(),
             inspect: false,
+            parts: None,
+            spread_tenants: false,
             names_slots: false,
             names_lease: false,
         }
@@ -88,6 +98,20 @@ impl PoolOptions {
         self
     }
 
+    /// Sets into how many parts it is divided.
+    #[must_use]
+    pub const fn parts(mut self, parts: usize) -> Self {
+        self.parts = Some(parts);
+        self
+    }
+
+    /// Spreads the tasks of each tenant over the parts by key.
+    #[must_use]
+    pub const fn spread_tenants(mut self) -> Self {
+        self.spread_tenants = true;
+        self
+    }
+
     /// Opens the pool only if it exists, with the options that it has.
     #[must_use]
     pub const fn inspect(mut self) -> Self {
@@ -106,6 +130,22 @@ impl PoolOptions {
             options.lease = Duration::from_millis(stored.lease);
         }
         options
+    }
+
+    /// The options of a handle that inspects a pool with these settings.
+    pub(super) fn inspecting(Settings { slots, lease, codec }: Settings) -> Self {
+        Self::default().slots(slots).lease(Duration::from_millis(lease)).codec(codec).inspect()
+    }
+
+    pub(super) fn check_stored(&self, stored: &Settings) -> Result<()> {
+        if *stored == self.settings() {
+            return Ok(());
+        }
+        let Settings { slots, codec, .. } = stored;
+        let lease = Duration::from_millis(stored.lease);
+        Err(Error::invalid(format!(
+            "the pool was created with slots={slots}, lease={lease:?} and codec={codec}: open it with these"
+        )))
     }
 
     pub(crate) fn settings(&self) -> Settings {

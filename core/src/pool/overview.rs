@@ -40,6 +40,8 @@ pub struct PoolInfo {
     pub unexamined: u64,
     /// How many dead letters have waited for over a minute for `on_dead`. That needs a worker of release 0.4.0 or later.
     pub on_dead_backlog: u64,
+    /// Into how many parts it is divided.
+    pub parts: usize,
 }
 
 /// The suspended tasks of one kind, group and version.
@@ -206,6 +208,9 @@ impl Pool {
     #[boxed]
     pub async fn info(&self) -> Result<PoolInfo> {
         let info = async {
+            if let Some(whole) = self.parts() {
+                return whole.info().await;
+            }
             let (_pass, shared) = (self.shared.enter()?, &self.shared);
             let pause = [keys::pause(keys::POOL)];
             let (census, waiting, pause) = tokio::try_join!(biased; shared.census(), shared.waiting(), shared.rows(Table::Limits, &pause))?;
@@ -216,6 +221,7 @@ impl Pool {
                 slots: options.slots as usize,
                 lease: options.lease,
                 paused: pause.iter().any(Option::is_some),
+                parts: 1,
                 kinds,
                 waiting,
                 unexamined: census.unexamined,

@@ -3,6 +3,7 @@
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::command::Command;
+use ponos_pool_model::pool::keys;
 use ponos_pool_model::pool::limit::Limit;
 
 use super::Pool;
@@ -23,7 +24,8 @@ impl Pool {
                     "a key is paused by its limit, which holds for tasks that are added later",
                 ));
             }
-            self.shared.apply(Command::Pause((whose.checked_key()?.into(), true))).await.map(drop)
+            let name = whose.checked_key()?;
+            self.apply_under(&name, Command::Pause((name.clone().into(), true))).await
         };
         paused.await.map_err(|error| error.at("pool.pause", self.name()))
     }
@@ -35,12 +37,12 @@ impl Pool {
     pub async fn resume(&self, whose: &Whose) -> Result<()> {
         let resumed = async {
             let (_pass, name) = (self.shared.enter()?, whose.checked_key()?);
-            if let Some(set) =
-                self.shared.limit_facts(vec![name.clone()]).await?.pop().filter(|set| set.limit.paused)
-            {
-                self.limit(whose, Limit { paused: false, ..set.limit }).await?;
+            self.apply_under(&name, Command::Pause((name.clone().into(), false))).await?;
+            let mut limits = self.members_under(&name)[0].shared.limit_facts(vec![name]).await?;
+            match limits.pop().filter(|set| set.limit.paused) {
+                Some(set) => self.limit(whose, Limit { paused: false, ..set.limit }).await,
+                None => Ok(()),
             }
-            self.shared.apply(Command::Pause((name.into(), false))).await.map(drop)
         };
         resumed.await.map_err(|error| error.at("pool.resume", self.name()))
     }
@@ -67,13 +69,14 @@ impl Pool {
 
     async fn set_schedule_paused(&self, name: &str, paused: bool) -> Result<()> {
         let _pass = self.shared.enter()?;
-        let (record, mut schedule) = self.read_schedule(name).await?;
+        let part = self.part_with(keys::SCHEDULES, name).await?;
+        let (record, mut schedule) = part.read_schedule(name).await?;
         schedule.paused = false;
         let unpaused = schedule.declare(record.version);
         let key = unpaused.key.clone();
         if !paused && unpaused.template != record.template {
-            self.shared.apply(Command::Declare(unpaused)).await?;
+            part.shared.apply(Command::Declare(unpaused)).await?;
         }
-        self.shared.apply(Command::Pause((key, paused))).await.map(drop)
+        part.shared.apply(Command::Pause((key, paused))).await.map(drop)
     }
 }

@@ -46,7 +46,7 @@ impl Task {
         let ready = async {
             let mut patience = Patience::new(within);
             loop {
-                drop(self.shared.enter()?);
+                drop(self.enter().await?);
                 let task = self.shared.or_gone(self.shared.task(&self.id).await?).await?;
                 if self.is_ready(&task).await? {
                     return Ok(());

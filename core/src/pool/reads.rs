@@ -27,6 +27,10 @@ pub(super) fn unreadable(id: &str) -> Error {
     ))
 }
 
+pub(super) fn of_several_tenants(name: &str) -> Error {
+    Error::invalid(format!("several tenants have {name:?}: name the tenant"))
+}
+
 fn decode(id: &TaskId, head: Option<Bytes>) -> Result<Option<Task>> {
     head.map(|head| Task::decode(id.clone(), head).ok_or_else(|| unreadable(id))).transpose()
 }
@@ -60,7 +64,9 @@ impl Shared {
         let mut attempts = Attempts::until(time::now() + self.timeout);
         loop {
             let answer = attempts.make("the answer", call()).await;
-            if let Some(answer) = answer.map_err(|error| error.with_maybe_applied(false))? {
+            if let Some(answer) =
+                answer.map_err(|error| self.role.note_failure(error).with_maybe_applied(false))?
+            {
                 return Ok(answer);
             }
         }
@@ -236,7 +242,7 @@ impl Pool {
             [only] => time::within(deadline, "the answer", async { Ok(call(only.clone()).await) })
                 .await
                 .map_err(|late| late.with_maybe_applied(true))?,
-            _ => Err(Error::invalid(format!("several tenants have {name:?}: name the tenant"))),
+            _ => Err(of_several_tenants(name)),
         }
     }
 

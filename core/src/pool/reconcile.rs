@@ -82,7 +82,10 @@ impl Pool {
             wanted.keys().try_for_each(|key| check_key(key))?;
             let largest = wanted.values().max_by_key(|payload| payload.len());
             self.prepare(kind, vec![largest.cloned().unwrap_or_default()], TaskOptions::default())?;
-            let present = self.resident_keys(kind).await?;
+            let mut present = BTreeMap::new();
+            for part in self.members_under(&keys::tenant_limit(&*self.tenant)) {
+                present.extend(part.resident_keys(kind).await?);
+            }
             for key in present.keys().filter(|key| !wanted.contains_key(*key)) {
                 match self.stop(key).await {
                     Ok(()) => done.stopped.push(key.clone()),

@@ -81,7 +81,7 @@ impl Pool {
                 return Err(Error::invalid("a resident is known by its key, and by nothing else"));
             }
             new.options.key = Some(key.to_owned());
-            self.add_one(new, true, Claim::default()).await
+            self.part_for(&new).await?.add_one(new, true, Claim::default()).await
         };
         added.await.map_err(|error| error.at("pool.dispatch", self.name()))
     }
@@ -94,8 +94,9 @@ impl Pool {
         let found = async {
             let _pass = self.shared.enter()?;
             check_key(key)?;
-            let (_, id) = self.find_record(keys::RESIDENTS, key).await?;
-            Ok(self.handle(keys::text(&id)))
+            let part = self.part_with(keys::RESIDENTS, key).await?;
+            let (_, id) = part.find_record(keys::RESIDENTS, key).await?;
+            Ok(part.handle(keys::text(&id)))
         };
         found.await.map_err(|error| self.no_resident(key, error).at("pool.resident", self.name()))
     }
@@ -116,8 +117,12 @@ impl Pool {
     /// time: the resident may still process the request then. *Cost*: as [`Pool::notify`], and the time of
     /// the resident.
     pub async fn ask(&self, key: &str, payload: impl Into<Bytes>, timeout: Duration) -> Result<Bytes> {
-        let asked =
-            self.shared.ask("resident", payload.into(), timeout, |message| self.post(key, Some(message)));
+        let asked = async {
+            let part = self.part_with(keys::RESIDENTS, key).await?;
+            part.shared
+                .ask("resident", payload.into(), timeout, |message| part.post(key, Some(message)))
+                .await
+        };
         asked.await.map_err(|error: Error| error.at("pool.ask", self.name()))
     }
 
@@ -145,6 +150,19 @@ impl Pool {
     async fn post(&self, key: &str, message: Option<Message>) -> Result<TaskId> {
         let _pass = self.shared.enter()?;
         check_name("key", key)?;
+        if let Some(whole) = self.parts() {
+            // Nearly always it is the resident of this tenant, which needs no search.
+            return match whole.part_of_key(key).for_tenant(&self.tenant).post(key, message.clone()).await {
+                Err(error)
+                    if error.kind() == ErrorKind::NotFound
+                        && !self.names_tenant
+                        && !error.maybe_applied() =>
+                {
+                    self.part_with(keys::RESIDENTS, key).await?.post(key, message).await
+                }
+                posted => posted,
+            };
+        }
         message.iter().try_for_each(|message| self.shared.check_size("the payload", &message.payload))?;
         let (token, stop) = (self.shared.new_token(), message.is_none());
         let post = Post {

@@ -33,7 +33,7 @@ impl Task {
     #[boxed]
     pub async fn resume_with(&self, payload: Option<Bytes>, options: ResumeOptions) -> Result<()> {
         let resumed = async {
-            let _pass = self.shared.enter()?;
+            let _pass = self.enter().await?;
             let shared = &self.shared;
             // If it has no body to keep, the engine says why it cannot be resumed.
             let (task, body) = shared.or_gone(shared.task_with_body(&self.id).await?).await?;
@@ -60,7 +60,7 @@ impl Task {
     #[boxed]
     pub async fn plan_resume(&self, options: ResumeOptions) -> Result<ResumePlan> {
         let planned = async {
-            let _pass = self.shared.enter()?;
+            let _pass = self.enter().await?;
             let task = self.shared.or_gone(self.shared.task(&self.id).await?).await?;
             let abandoned = Repair::new(&self.shared).abandonment(&task).await?;
             let plan = self.shared.plan(task, &options, Bytes::new()).await?;
@@ -78,7 +78,7 @@ impl Task {
     #[boxed]
     pub async fn run_again(&self) -> Result<Self> {
         let added = async {
-            let _pass = self.shared.enter()?;
+            let _pass = self.enter().await?;
             let (task, options, payload) = self.input().await?;
             if !task.head.state.has_ended() {
                 return Err(Error::conflict("the task has not ended: wait for it, or cancel it first"));
@@ -99,7 +99,7 @@ impl Task {
                 alias: "".into(),
                 ..task.spec
             };
-            let id = task::id(&spec.tenant, &self.shared.new_name());
+            let id = task::id(&spec.tenant, &self.shared.new_task_name(&spec.tenant));
             let add = Add {
                 spec: spec.encode(),
                 tasks: vec![(id.clone(), options.body(&payload))],

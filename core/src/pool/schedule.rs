@@ -310,7 +310,11 @@ impl Pool {
             };
             schedule.plan(rule.next(now, &rules), &rules);
             let declare = schedule.declare(version);
-            let declared = self.shared.apply(Command::Declare(declare)).await;
+            let part = match self.parts() {
+                Some(whole) => &whole.part_for_schedule(&schedule.name, task).await?,
+                None => self,
+            };
+            let declared = part.shared.apply(Command::Declare(declare)).await;
             declared.map(drop).map_err(|error| match error.kind() {
                 ErrorKind::Conflict => {
                     Error::conflict(format!("the schedule {:?} has a newer version than {version}, and stays as it is: to change it, declare it with a higher one", schedule.name))
@@ -329,8 +333,9 @@ impl Pool {
         let removed = async {
             let _pass = self.shared.enter()?;
             check_name("name", name)?;
-            let remove = |key: keys::Key| self.shared.apply(Command::Unschedule(key.into()));
-            self.with_key(keys::SCHEDULES, name, remove).await.map(drop).map_err(missing)
+            let part = self.part_with(keys::SCHEDULES, name).await?;
+            let remove = |key: keys::Key| part.shared.apply(Command::Unschedule(key.into()));
+            part.with_key(keys::SCHEDULES, name, remove).await.map(drop).map_err(missing)
         };
         removed.await.map_err(|error| error.at("pool.unschedule", self.name()))
     }
@@ -342,8 +347,9 @@ impl Pool {
     pub async fn schedule_info(&self, name: &str) -> Result<ScheduleInfo> {
         let info = async {
             let _pass = self.shared.enter()?;
-            let schedule = self.read_schedule(name).await?;
-            Ok(self.shared.schedule_infos(vec![schedule]).await?.swap_remove(0))
+            let part = self.part_with(keys::SCHEDULES, name).await?;
+            let schedule = part.read_schedule(name).await?;
+            Ok(part.shared.schedule_infos(vec![schedule]).await?.swap_remove(0))
         };
         info.await.map_err(|error: Error| error.at("pool.schedule_info", self.name()))
     }
@@ -355,6 +361,9 @@ impl Pool {
     #[boxed]
     pub async fn schedules(&self) -> Result<Vec<ScheduleInfo>> {
         let all = async {
+            if let Some(whole) = self.parts() {
+                return whole.schedules().await;
+            }
             let (_pass, mut all) = (self.shared.enter()?, Vec::new());
             for keys in self.shared.entries(keys::SCHEDULES).await?.chunks(PAGE) {
                 for (key, stored) in keys.iter().zip(self.shared.get(keys).await?) {
@@ -388,7 +397,8 @@ impl Pool {
             if end < start {
                 return Err(Error::invalid("the end of a backfill is before its start"));
             }
-            let (_, schedule) = self.read_schedule(name).await?;
+            let part = self.part_with(keys::SCHEDULES, name).await?;
+            let (_, schedule) = part.read_schedule(name).await?;
             let (zone, end) = (zones::zone(&schedule.zone, start)?, end.min(self.shared.engine.now()));
             let ticks = schedule.backfill(start, end, &zone, PARTS + 1);
             if ticks.len() > PARTS {
@@ -397,7 +407,7 @@ impl Pool {
             let mut tasks = Vec::new();
             for tick in ticks {
                 tasks.push(
-                    self.add_run(schedule.clone(), tick).await.map_err(|error| after(tasks.len(), error))?,
+                    part.add_run(schedule.clone(), tick).await.map_err(|error| after(tasks.len(), error))?,
                 );
             }
             Ok(tasks)
@@ -413,7 +423,8 @@ impl Pool {
     pub async fn trigger(&self, name: &str) -> Result<Task> {
         let added = async {
             let _pass = self.shared.enter()?;
-            self.add_run(self.read_schedule(name).await?.1, self.shared.engine.now()).await
+            let part = self.part_with(keys::SCHEDULES, name).await?;
+            part.add_run(part.read_schedule(name).await?.1, self.shared.engine.now()).await
         };
         added.await.map_err(|error| error.at("pool.trigger", self.name()))
     }
@@ -432,7 +443,8 @@ impl Pool {
     pub async fn schedule_payload(&self, name: &str) -> Result<Bytes> {
         let payload = async {
             let _pass = self.shared.enter()?;
-            Ok(Options::of_body(&self.read_schedule(name).await?.1.body).unwrap_or_default().1)
+            let part = self.part_with(keys::SCHEDULES, name).await?;
+            Ok(Options::of_body(&part.read_schedule(name).await?.1.body).unwrap_or_default().1)
         };
         payload.await.map_err(|error: Error| error.at("pool.schedule_payload", self.name()))
     }

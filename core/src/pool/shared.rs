@@ -1,7 +1,7 @@
 //! What all handles of one pool in one client share, and how they send commands.
 
 use std::sync::atomic::AtomicBool;
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -9,12 +9,11 @@ use ponos_base::handler::Quarantine;
 use ponos_base::retry::Attempts;
 use ponos_base::time;
 use ponos_engine::Engine;
-use ponos_engine::pool::{PoolEngine, PoolId, PoolSink, unreadable};
+use ponos_engine::pool::{PoolEngine, PoolId, unreadable};
 use ponos_engine::step::Home;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_pool_model::pool::command::{Command, Reply};
-use ponos_pool_model::pool::records::Settings;
 use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{NEVER, keys};
 use smol_str::SmolStr;
@@ -22,6 +21,7 @@ use smol_str::SmolStr;
 use super::meters::PoolMeters;
 use super::options::PoolOptions;
 use super::parents::Parents;
+use super::parts::Role;
 use super::waiters::Waiters;
 use super::whose::Whose;
 use crate::handle::{ClientContext, Handle, SharedState};
@@ -41,12 +41,13 @@ pub(crate) struct Shared {
     pub(super) timeout: Duration,
     pub(super) max_value: usize,
     pub(super) waiters: Arc<Waiters>,
-    pub(super) parents: Parents,
+    pub(super) parents: Arc<Parents>,
     /// Whether the pool is known to have the newest format.
     pub(super) is_upgraded: AtomicBool,
-    pub(crate) meters: PoolMeters,
+    pub(crate) meters: Arc<PoolMeters>,
     chance: time::RandomNumbers,
     pub(super) quarantine: Quarantine,
+    pub(super) role: Role,
 }
 
 impl std::fmt::Debug for Shared {
@@ -58,17 +59,24 @@ impl std::fmt::Debug for Shared {
 /// Each worker listens to the end of its handle until it has left.
 impl SharedState for Shared {
     const KIND: &'static str = "pool";
-    type Own = ();
+    /// The handles of its parts.
+    type Own = OnceLock<Vec<Arc<Handle<Self>>>>;
 
     fn name(&self) -> &str {
         &self.id.name
     }
 
     fn activities(handle: &Handle<Self>) -> Vec<String> {
-        vec!["a worker".to_owned(); handle.end.receiver_count()]
+        let runners_per_worker = handle.own.get().map_or(1, Vec::len);
+        vec!["a worker".to_owned(); handle.end.receiver_count().div_ceil(runners_per_worker)]
     }
 
     async fn finish(handle: &Handle<Self>) {
+        let parts = handle.own.get().map_or(&[][..], Vec::as_slice);
+        parts.iter().for_each(|part| part.refuse_calls());
+        for part in parts {
+            part.calls.empty().await;
+        }
         handle.calls.empty().await; // a call may be about to begin a worker
         handle.end.closed().await;
     }
@@ -80,20 +88,15 @@ impl Shared {
         Home { engine: self.engine.clone(), scope: self.id.scope.clone(), timeout: self.timeout }
     }
 
-    #[boxed]
-    pub(crate) async fn open(client: &ClientContext, id: PoolId, options: PoolOptions) -> Result<Arc<Self>> {
+    pub(super) fn new(
+        client: &ClientContext,
+        id: PoolId,
+        options: PoolOptions,
+        link: Arc<dyn PoolEngine>,
+        waiters: Arc<Waiters>,
+    ) -> Self {
         let ClientContext { engine, timeout, max_value, quarantine, .. } = client.clone();
-        let waiters = Arc::new(Waiters::default());
-        let sink: Arc<dyn PoolSink> = waiters.clone();
-        let sink = Arc::downgrade(&sink);
-        let link = if options.inspect {
-            engine.inspect_pool(id.clone(), sink)
-        } else {
-            engine.pool(id.clone(), sink)
-        };
-        let link = time::within(time::now() + timeout, "opening", link).await?;
-        let (meters, chance) = Default::default();
-        let mut shared = Self {
+        Self {
             id,
             options,
             engine,
@@ -101,20 +104,31 @@ impl Shared {
             timeout,
             max_value,
             waiters,
-            parents: Parents::default(),
+            parents: Arc::default(),
             is_upgraded: AtomicBool::new(false),
-            meters,
-            chance,
+            meters: Arc::default(),
+            chance: time::RandomNumbers::default(),
             quarantine,
+            role: Role::Single,
+        }
+    }
+
+    /// Opens a pool without parts.
+    #[boxed]
+    pub(super) async fn open(client: &ClientContext, id: PoolId, options: PoolOptions) -> Result<Arc<Self>> {
+        let timeout = client.timeout;
+        let waiters = Arc::new(Waiters::default());
+        let sink = Arc::downgrade(&waiters);
+        let link = if options.inspect {
+            client.engine.inspect_pool(id.clone(), sink)
+        } else {
+            client.engine.pool(id.clone(), sink)
         };
+        let link = time::within(time::now() + timeout, "opening", link).await?;
+        let mut shared = Self::new(client, id, options, link, waiters);
         if shared.options.inspect {
             let stored = shared.get(&[keys::SETTINGS.to_vec()]).await?.pop().flatten().ok_or_else(absent)?;
-            let Settings { slots, lease, codec } = Wire::decode(stored).ok_or_else(|| unreadable(0))?;
-            shared.options = PoolOptions::default()
-                .slots(slots)
-                .lease(Duration::from_millis(lease))
-                .codec(codec)
-                .inspect();
+            shared.options = PoolOptions::inspecting(Wire::decode(stored).ok_or_else(|| unreadable(0))?);
         } else {
             let wanted = shared.options.settings();
             let stored = shared.link.open(wanted.clone(), timeout).await?;
@@ -130,19 +144,10 @@ impl Shared {
     /// Creates or migrates the pool if that is needed, and checks its settings.
     #[boxed]
     async fn create(&self) -> Result<()> {
-        let stored = self.link.open(self.options.settings(), self.timeout).await?;
-        if stored == self.options.settings() {
-            return Ok(());
+        if let Some((_, parts)) = self.role.as_part() {
+            parts.restore_directory().await?;
         }
-        let (Settings { slots, codec, .. }, lease) = (&stored, Duration::from_millis(stored.lease));
-        Err(Error::invalid(format!(
-            "the pool was created with slots={slots}, lease={lease:?} and codec={codec}: open it with these"
-        )))
-    }
-
-    /// Destroys a pool without opening it; returns whether it existed.
-    pub(crate) async fn destroy(engine: &dyn Engine, id: PoolId) -> Result<bool> {
-        engine.pool(id, Weak::<Waiters>::new()).await?.destroy().await
+        self.options.check_stored(&self.link.open(self.options.settings(), self.timeout).await?)
     }
 
     pub(crate) const fn options(&self) -> &PoolOptions {
@@ -158,7 +163,8 @@ impl Shared {
     pub(super) async fn apply_counting(&self, command: Arc<Command>) -> Result<(Reply, bool)> {
         let mut attempts = Attempts::until(time::now() + self.timeout);
         loop {
-            match attempts.make("the answer", self.link.apply(command.clone())).await? {
+            let answer = attempts.make("the answer", self.link.apply(command.clone())).await;
+            match answer.map_err(|error| self.role.note_failure(error))? {
                 Some(Reply::Closed(())) if self.options.inspect => return Err(absent()),
                 // The server has lost the pool, or has its data of format 2 again.
                 Some(Reply::Closed(())) => drop(attempts.make("opening", self.create()).await?),

@@ -34,6 +34,7 @@ impl Pool {
         let statement = || {
             let _pass = self.shared.enter()?;
             let new = self.prepare(kind, vec![payload.into()], options)?;
+            self.parts().map_or(Ok(()), |whole| whole.check_predecessors(&new.options))?;
             let (_, add) = self.add_of_one(&new, false);
             let id = &self.shared.id;
             self.shared.engine.statement(&Request::enqueue(&id.scope, &id.name, &new.marked(add)))
@@ -54,7 +55,13 @@ impl Task {
             check_name("the name", name)?;
             self.shared.check_size("the signal", &value)?;
             let id = &self.shared.id;
-            self.shared.engine.statement(&Request::signal(&id.scope, &id.name, &self.id, name, value))
+            self.shared.engine.statement(&Request::signal(
+                self.shared.public_scope(),
+                &id.name,
+                &self.id,
+                name,
+                value,
+            ))
         };
         statement().map_err(self.at("task.signal_statement"))
     }

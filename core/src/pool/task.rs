@@ -1,6 +1,5 @@
 //! A task, for the programs that wait for it.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -18,6 +17,7 @@ use ponos_pool_model::pool::wire::Wire;
 
 use super::Pool;
 use super::options::TaskOptions;
+use super::parts::Location;
 use super::patience::Patience;
 use super::shared::Shared;
 use crate::handle::Handle;
@@ -31,7 +31,7 @@ const EARLY: Duration = Duration::from_millis(10);
 /// A task of a pool.
 #[derive(Clone, Debug)]
 pub struct Task {
-    pub(super) shared: Arc<Handle<Shared>>,
+    pub(super) shared: Location,
     pub(super) id: TaskId,
     pub(super) is_new: bool,
 }
@@ -68,7 +68,9 @@ impl Pool {
     }
 
     pub(super) fn handle(&self, id: TaskId) -> Task {
-        Task { shared: self.shared.clone(), id, is_new: false }
+        let shared =
+            self.parts().map_or_else(|| Location::known(self.shared.clone()), |whole| whole.location(&id));
+        Task { shared, id, is_new: false }
     }
 
     /// Ends a task whose handler has returned [`Done::Later`](super::Done::Later), with a result or an error.
@@ -124,6 +126,7 @@ impl Task {
     /// ```
     #[boxed]
     pub async fn next_progress(&self, seen: &[u8]) -> Result<Option<Bytes>> {
+        drop(self.enter().await.map_err(self.at("task.next_progress"))?);
         let next = || async {
             let task = self.shared.or_gone(self.shared.task(&self.id).await?).await?;
             let progress = self.shared.get(&[keys::parts(&task).then(part::PROGRESS)]).await?.pop().flatten();
@@ -139,7 +142,7 @@ impl Task {
     /// *Cost*: one round trip; two if it is done.
     pub async fn payload(&self) -> Result<Bytes> {
         let payload = async {
-            let _pass = self.shared.enter()?;
+            let _pass = self.enter().await?;
             Ok(self.input().await?.2)
         };
         payload.await.map_err(self.at("task.payload"))
@@ -150,7 +153,7 @@ impl Task {
     /// *Errors*, *cost*: as [`Task::payload`].
     pub async fn headers(&self) -> Result<Vec<(String, Bytes)>> {
         let headers = async {
-            let _pass = self.shared.enter()?;
+            let _pass = self.enter().await?;
             Ok(self.input().await?.1.headers.into_iter().map(|(name, value)| (name, value.into())).collect())
         };
         headers.await.map_err(self.at("task.headers"))
@@ -176,6 +179,7 @@ impl Task {
     /// Ends the run that was left open at this start.
     #[boxed]
     async fn complete(&self, start: u32, outcome: Outcome) -> Result<()> {
+        let _pass = self.enter().await?;
         let deadline = time::now() + self.shared.timeout;
         loop {
             let (task, body) = self.shared.or_gone(self.shared.task_with_body(&self.id).await?).await?;
@@ -198,7 +202,7 @@ impl Task {
         let started = async {
             let mut patience = Patience::new(within);
             loop {
-                drop(self.shared.enter()?);
+                drop(self.enter().await?);
                 let task = self.shared.or_gone(self.shared.task(&self.id).await?).await?;
                 if task.head.starts > 0 {
                     return Ok(());
@@ -223,6 +227,7 @@ impl Task {
     /// when it has ended, and some while it runs, in case a message was lost: about 60 in the first hour.
     #[boxed]
     pub async fn result(&self) -> Result<Bytes> {
+        drop(self.enter().await.map_err(self.at("task.result"))?);
         let end = || async {
             let (task, result) = self.shared.or_gone(self.shared.task_with_body(&self.id).await?).await?;
             match task.head.state {
@@ -260,7 +265,7 @@ impl Task {
     #[boxed]
     pub async fn cancel(&self) -> Result<()> {
         let cancelled = async {
-            let _pass = self.shared.enter()?;
+            let _pass = self.enter().await?;
             let reply = self.shared.apply(Command::Cancel(self.id.clone())).await?;
             if matches!(reply, Reply::Existing(_)) {
                 self.end_if_orphaned().await.map_err(|error| error.with_maybe_applied(true))?;
@@ -292,7 +297,7 @@ impl Task {
     #[boxed]
     pub async fn run_now(&self) -> Result<()> {
         let promoted = async {
-            let _pass = self.shared.enter()?;
+            let _pass = self.enter().await?;
             let reply = self.shared.apply(Command::RunNow(self.id.clone())).await;
             reply.map(drop).map_err(conflict("the task is neither delayed nor retrying: ask why it waits"))
         };
@@ -306,7 +311,7 @@ impl Task {
     #[boxed]
     pub async fn delete(&self) -> Result<()> {
         let deleted = async {
-            let _pass = self.shared.enter()?;
+            let _pass = self.enter().await?;
             self.delete_in(self.shared.or_gone(self.shared.task(&self.id).await?).await?.head.state).await
         };
         deleted.await.map_err(self.at("task.delete"))
@@ -315,7 +320,7 @@ impl Task {
     /// Deletes it unless it has left this state: a dead letter that was resumed meanwhile is wanted again.
     #[boxed]
     pub(super) async fn delete_in(&self, mut state: State) -> Result<()> {
-        let _pass = self.shared.enter()?;
+        let _pass = self.enter().await?;
         loop {
             match self.shared.apply(Command::Delete((self.id.clone(), state))).await {
                 Ok(Reply::Existing(_)) if state.has_ended() => {}

@@ -118,7 +118,7 @@ impl Shared {
         let error = self.last_error(task).await?.map(|error| excerpt(first_line(&error)));
         let is_queued = matches!(head.state, State::Ready | State::InLine | State::Held);
         let facts = Facts {
-            limits: self.limit_facts(names).await?,
+            limits: self.with_other_parts(self.limit_facts(names).await?).await?,
             ahead: if is_queued { self.count(keys::queue_of(&entry), &entry).await? } else { 0 },
             failure: if head.state == State::Retrying {
                 error.unwrap_or_default()
@@ -202,7 +202,7 @@ impl Task {
     #[boxed]
     pub async fn why(&self) -> Result<Why> {
         let why = async {
-            let _pass = self.shared.enter()?;
+            let _pass = self.enter().await?;
             self.shared.why(&self.shared.or_gone(self.shared.task(&self.id).await?).await?).await
         };
         why.await.map_err(self.at("task.why"))
@@ -217,6 +217,9 @@ impl Pool {
     #[boxed]
     pub async fn why_key(&self, key: &str) -> Result<Why> {
         let why = async {
+            if let Some(whole) = self.parts() {
+                return whole.why_key(key).await;
+            }
             let _pass = self.shared.enter()?;
             check_name("key", key)?;
             let spec = Spec { tenant: (*self.tenant).into(), key: key.into(), ..Spec::default() };

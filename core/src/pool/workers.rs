@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use futures_util::future::try_join_all;
+use futures_util::future::{join_all, try_join_all};
 use ponos_base::host::this_host;
 use ponos_base::time;
 use ponos_macros::boxed;
@@ -142,6 +142,9 @@ impl Pool {
     #[boxed]
     pub async fn workers(&self) -> Result<Vec<WorkerInfo>> {
         let workers = async {
+            if let Some(whole) = self.parts() {
+                return whole.workers().await;
+            }
             let _pass = self.shared.enter()?;
             let (workers, routes) =
                 (self.shared.living_workers().await?, self.shared.table(Table::Routes).await?);
@@ -153,7 +156,7 @@ impl Pool {
                 let WorkerFacts { id, member, draining, .. } = worker;
                 let process = member.process.unwrap_or_default();
                 infos.push(WorkerInfo {
-                    id,
+                    id: self.shared.role.public_id(id),
                     group: member.group.into(),
                     slots: routes::slots_of(id, &routes),
                     kinds: member.kinds.into_iter().map(|served| served.kind.into()).collect(),
@@ -181,12 +184,21 @@ impl Pool {
     pub async fn drain(&self, worker: u64) -> Result<()> {
         let drained = async {
             let _pass = self.shared.enter()?;
-            if self.shared.get(&[keys::member(worker)]).await?.pop().flatten().is_none() {
-                return Err(Error::not_found(format!(
-                    "there is no worker {worker:x}: it has left, or the id is wrong"
-                )));
+            let role = &self.shared.role;
+            let mut failure = None;
+            // A worker that one part drains leaves all.
+            for part in self.members() {
+                let members =
+                    part.shared.members().await.map_err(|error| failure = Some(error)).unwrap_or_default();
+                if let Some(member) =
+                    members.iter().find(|member| role.public_id(member.id) == role.public_id(worker))
+                {
+                    return part.shared.apply(Command::Drain(member.id)).await.map(drop);
+                }
             }
-            self.shared.apply(Command::Drain(worker)).await.map(drop)
+            Err(failure.unwrap_or_else(|| {
+                Error::not_found(format!("there is no worker {worker:x}: it has left, or the id is wrong"))
+            }))
         };
         drained.await.map_err(|error| error.at("pool.drain", self.name()))
     }
@@ -200,6 +212,10 @@ impl Pool {
     pub async fn shutdown(&self) -> Result<()> {
         let ended = async {
             let _pass = self.shared.enter()?;
+            if self.parts().is_some() {
+                let outcomes = join_all(self.members().iter().map(Self::shutdown)).await;
+                return outcomes.into_iter().collect();
+            }
             let told: Vec<WorkerId> = self.shared.members().await?.iter().map(|worker| worker.id).collect();
             for worker in &told {
                 self.shared.apply(Command::Drain(*worker)).await?;

@@ -120,7 +120,13 @@ impl StepBuilder {
     fn check(&mut self, home: Home, twice: bool, name: &str) {
         let first = self.home.get_or_insert_with(|| home.clone());
         let (ours, theirs) = (first.scope.clone(), home.scope);
-        if ours != theirs {
+        if ours != theirs
+            && [&ours, &theirs].iter().any(|scope| ponos_model::parts::Part::of_scope(scope).is_some())
+        {
+            self.refuse(Error::invalid(
+                "a step cannot be atomic across parts: write first and in a way that can be repeated, or use a pool or stream without parts",
+            ));
+        } else if ours != theirs {
             let message = format!(
                 "a step stays in one scope: {name:?} is in {theirs:?}, not in {ours:?}; open both with client.scope()"
             );

@@ -322,6 +322,8 @@ class ScopeCalls(Held[Any]):
         slots: int | None = ...,
         lease: float | timedelta | None = ...,
         inspect: bool = ...,
+        parts: int | None = ...,
+        spread_tenants: bool = ...,
     ) -> Pool[bytes]:
         """Opens a worker pool, and creates it if it does not exist. If one client opens a name twice, it gets another
         handle of it. Use it with `with`, or by itself.
@@ -331,6 +333,8 @@ class ScopeCalls(Held[Any]):
             slots: Into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default: the stored number, or 1,024.
             lease: How long a worker keeps its tasks without a heartbeat. In seconds. Default: the stored time, or 5 s.
             inspect: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and also by a user who may only read.
+            parts: Into how many parts it is divided, so that it can use that many shards of Redis Cluster. Default: the stored number, or 1.
+            spread_tenants: A pool with parts spreads the tasks of each tenant by key, as it does with tasks that have no tenant. That is for a tenant that is too large for one shard.
 
         Errors: `InvalidError` for a bad name (as for streams), another codec than the pool has, or other options than
         it was created with; `ClosedError`, `TimeoutError`, `UnavailableError`.
@@ -351,6 +355,8 @@ class ScopeCalls(Held[Any]):
         slots: int | None = ...,
         lease: float | timedelta | None = ...,
         inspect: bool = ...,
+        parts: int | None = ...,
+        spread_tenants: bool = ...,
     ) -> Pool[V]: ...
 
     def pool(
@@ -361,6 +367,8 @@ class ScopeCalls(Held[Any]):
         slots: int | None = None,
         lease: float | timedelta | None = None,
         inspect: bool = False,
+        parts: int | None = None,
+        spread_tenants: bool = False,
     ) -> Pool[Any]:
         """Opens a worker pool, and creates it if it does not exist. If one client opens a name twice, it gets another
         handle of it. Use it with `with`, or by itself.
@@ -370,6 +378,8 @@ class ScopeCalls(Held[Any]):
             slots: Into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default: the stored number, or 1,024.
             lease: How long a worker keeps its tasks without a heartbeat. In seconds. Default: the stored time, or 5 s.
             inspect: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and also by a user who may only read.
+            parts: Into how many parts it is divided, so that it can use that many shards of Redis Cluster. Default: the stored number, or 1.
+            spread_tenants: A pool with parts spreads the tasks of each tenant by key, as it does with tasks that have no tenant. That is for a tenant that is too large for one shard.
 
         Errors: `InvalidError` for a bad name (as for streams), another codec than the pool has, or other options than
         it was created with; `ClosedError`, `TimeoutError`, `UnavailableError`.
@@ -380,7 +390,9 @@ class ScopeCalls(Held[Any]):
             task = mails.enqueue("send", {"to": "ann"}, key="ann")
             assert (task.info()).state == "queued"
         """
-        return self._opened("client.pool", name, codec, [slots, lease, inspect, self._scope])
+        return self._opened(
+            "client.pool", name, codec, [slots, lease, inspect, parts, spread_tenants, self._scope]
+        )
 
 
 class ClientCalls:

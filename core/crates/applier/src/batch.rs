@@ -92,6 +92,9 @@ impl From<Error> for Failure {
     }
 }
 
+/// Ends a batch for a pool with parts. Release 0.3.0, which would never ask for a grant, cannot read it and leaves it to its sender.
+pub(crate) const PARTS_MARK: u8 = 0x7f;
+
 /// Appends the bytes of a value.
 pub(crate) fn append(out: Vec<u8>, value: &impl Serialize) -> Vec<u8> {
     postcard::to_extend(value, out).expect("a vector has room, and all lists have a length")
@@ -112,7 +115,7 @@ pub(crate) fn decode(batch: &Submitted) -> Option<Batch> {
 
 fn decode_commands(mut bytes: &[u8]) -> Option<Vec<Command>> {
     let mut commands = Vec::new();
-    while !bytes.is_empty() {
+    while !matches!(bytes, [] | [PARTS_MARK]) {
         let (command, rest) = postcard::take_from_bytes(bytes).ok()?;
         commands.push(command);
         bytes = rest;

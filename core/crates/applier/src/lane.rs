@@ -187,6 +187,9 @@ impl Lane {
             commands.push(job.command);
             callers.push((job.caller, job.since));
         }
+        if commands.iter().any(|command| command.is_for_pool_part()) {
+            encoded.push(batch::PARTS_MARK);
+        }
         let follows_requests = commands.iter().any(|command| !command.follows_requests_to().is_empty());
         Open {
             number: self.session.last.number,

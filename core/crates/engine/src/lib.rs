@@ -146,6 +146,11 @@ pub trait Engine: Send + Sync {
         self.pool(id, sink)
     }
 
+    /// As [`Engine::pool`] without its checks, so that it succeeds while the pool's server is down.
+    fn unchecked_pool(&self, id: PoolId, sink: Weak<dyn PoolSink>) -> Reply<'_, Arc<dyn PoolEngine>> {
+        self.pool(id, sink)
+    }
+
     /// Whether workers suspend a task after each checkpoint, so that a test notices effects outside of them.
     fn replays(&self) -> bool {
         false

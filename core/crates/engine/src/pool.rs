@@ -11,12 +11,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use ponos_model::error::Error;
+use ponos_model::error::{Error, ErrorCode};
 use ponos_pool_model::pool::command::{self, Command, Notice};
 use ponos_pool_model::pool::keys::Key;
 use ponos_pool_model::pool::records::Settings;
 use ponos_pool_model::pool::store::{TASKS_PER_SYNC, Table};
-use ponos_pool_model::pool::{FORMAT, WorkerId};
+use ponos_pool_model::pool::{DIRECTORY_FORMAT, FORMAT, WorkerId};
 pub use ponos_store::notice::Topic;
 
 use super::Reply;
@@ -116,6 +116,12 @@ pub trait PoolEngine: Send + Sync {
 #[doc(hidden)]
 pub fn unreadable(format: u32) -> Error {
     let release = env!("CARGO_PKG_VERSION");
+    if format == u32::from(DIRECTORY_FORMAT) {
+        return Error::invalid(
+            "the pool has parts by now, or its directory is damaged: close it, and open it again",
+        )
+        .with_code(ErrorCode::HasParts);
+    }
     if format > FORMAT.into() {
         return Error::invalid(format!(
             "the pool has format {format}, and ponos {release} reads pools up to format {FORMAT}: upgrade ponos"

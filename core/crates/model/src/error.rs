@@ -73,6 +73,8 @@ impl fmt::Display for ErrorKind {
 /// A cause that Ponos itself acts on. So no decision depends on the words of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ErrorCode {
+    /// The object is the directory of a pool with parts.
+    HasParts,
     /// A node of a Redis Cluster says that the cluster is down.
     ClusterDown,
     /// The server refuses a user or a password.
@@ -109,6 +111,7 @@ struct Inner {
     object: String,
     message: String,
     maybe_applied: bool,
+    is_of_part: bool,
     source: Option<Box<dyn StdError + Send + Sync>>,
 }
 
@@ -116,11 +119,17 @@ struct Inner {
 pub type Result<T, E = Error> = std::result::Result<T, E>;
 
 impl Error {
-    /// The same error, with some words in front of its message.
+    /// Whether it is the outage of one part of a pool or stream. Objects on other shards may still answer.
     #[doc(hidden)]
     #[must_use]
-    pub fn prefixed(mut self, words: &str) -> Self {
-        self.0.message = format!("{words}: {}", self.message());
+    pub fn is_of_part(&self) -> bool {
+        self.0.is_of_part
+    }
+
+    pub(crate) fn of_part(mut self, part: crate::parts::Part) -> Self {
+        if !std::mem::replace(&mut self.0.is_of_part, true) {
+            self.0.message = format!("{part} is missing: {}", self.message());
+        }
         self
     }
 
@@ -134,6 +143,7 @@ impl Error {
             object: String::new(),
             message: text::line(message.into(), text::MESSAGE),
             maybe_applied: false,
+            is_of_part: false,
             source: None,
         }))
     }

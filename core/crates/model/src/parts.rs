@@ -39,7 +39,11 @@ impl Part {
     #[must_use]
     pub fn scope(self, owner: &str) -> String {
         let Self { index, count } = self;
-        scope_at(owner, &format!("{index}of{count}"), index * SLOT_RANGES / count)
+        scope_at(owner, &format!("{index}of{count}"), self.distance())
+    }
+
+    const fn distance(self) -> usize {
+        self.index * SLOT_RANGES / self.count
     }
 
     /// The user's scope and the part, if this is the scope of a part.
@@ -49,13 +53,13 @@ impl Part {
         let (index, count) = label.split_once('~')?.0.split_once("of")?;
         let part = Self { index: index.parse().ok()?, count: count.parse().ok()? };
         let is_valid = part.index < part.count && part.count <= MAX_PARTS;
-        (is_valid && part.scope(owner) == scope).then_some((owner, part))
+        (is_valid && range_of(scope) == range_behind(owner, part.distance())).then_some((owner, part))
     }
 
     /// Names this part in an error of its server.
     #[must_use]
     pub fn explain(self, error: Error) -> Error {
-        if error.is_outage() { error.prefixed(&format!("{self} is missing")) } else { error }
+        if error.is_outage() { error.of_part(self) } else { error }
     }
 }
 
@@ -107,10 +111,17 @@ pub fn check(scope: &str, count: usize) -> Result<()> {
     Ok(())
 }
 
+fn range_of(scope: &str) -> usize {
+    slot_of(scope) * SLOT_RANGES / ALL_SLOTS.len()
+}
+
+fn range_behind(owner: &str, distance: usize) -> usize {
+    (range_of(owner) + distance) % SLOT_RANGES
+}
+
 /// A scope whose slot is `distance` ranges behind that of `owner`.
 fn scope_at(owner: &str, label: &str, distance: usize) -> String {
-    let range_of = |scope: &str| slot_of(scope) * SLOT_RANGES / ALL_SLOTS.len();
-    let wanted = (range_of(owner) + distance) % SLOT_RANGES;
+    let wanted = range_behind(owner, distance);
     let mut candidates = (0..u32::MAX).map(|attempt| format!("{owner}#{label}~{attempt:x}"));
     candidates.find(|scope| range_of(scope) == wanted).expect("a checksum takes all of its values")
 }

@@ -30,6 +30,7 @@ pub mod mailbox;
 pub mod oldest;
 pub mod origin;
 mod pack;
+pub mod parts;
 pub mod records;
 pub mod repair;
 pub mod replay;
@@ -69,3 +70,6 @@ pub const FORMAT: u8 = 4;
 
 /// The format in which a pool begins, and which release 0.2.0 can share.
 pub const BASE_FORMAT: u8 = 3;
+
+/// The format of the [directory](parts::Directory) of a pool with parts. It takes no commands, and releases without parts refuse it.
+pub const DIRECTORY_FORMAT: u8 = 128;

@@ -519,7 +519,7 @@ end
 --@pool/modules.lua:17
 end
 
-local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_news=\11 add_tasks=\1 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 crash=\2 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_run=\2 enter_with_all_retries=\2 flush_counts=\3 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_stopped=\17 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
+local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_news=\11 add_tasks=\1 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 crash=\2 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_run=\2 enter_with_all_retries=\2 flush_counts=\3 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_stopped=\17 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
 
 
 local touched, freed, routes = {}, {}, {}
@@ -1221,6 +1221,7 @@ local function release(limit)
   local each, most = account(limit), 16
   if is_key and each.bounds then most = max(2, min(each.bounds.interval > 0 and 0 or each.bounds.running - each.running, most)) end
   local entries, time = range(prefix, most), blocked(each)
+  if byte(each.limit or '', -1) == 255 then machine.note_demand(limit, time and #entries > 0, true) end
   if time then return retry_at(limit, #entries == 0 and 2251799813685248 or time) end
   for _, entry in ipairs(entries) do
     local subject = sub(entry, #prefix + 9)
@@ -1242,9 +1243,14 @@ local function release_freed()
   return limits
 end
 
+local function wait_for_limit(limit, time)
+  if byte(account(limit).limit or '', -1) == 255 then machine.note_demand(limit, true, false) end
+  retry_at(limit, time)
+end
+
 local function hold(limit, time, turn, subject)
   insert('h' .. name(limit) .. number(turn) .. subject)
-  retry_at(limit, time)
+  wait_for_limit(limit, time)
 end
 
 commands[16] = function(command)
@@ -1260,7 +1266,7 @@ commands[16] = function(command)
   return '\000'
 end
 
-exports[82] = blocked exports[83] = retry_at exports[84] = release_freed exports[85] = hold
+exports[82] = blocked exports[83] = wait_for_limit exports[84] = release_freed exports[85] = hold
 --@pool/modules.lua:33
 end
 
@@ -1973,7 +1979,7 @@ commands[3] = function(command)
 end
 --@pool/modules.lua:44
 end,
-function() local remove = exports[10] local range = exports[11] local first = exports[12] local name = exports[20] local include = exports[25] local account = exports[27] local extension = exports[28] local class_by = exports[31] local parse_class = exports[32] local queue = exports[33] local key_limit_of = exports[45] local reserved = exports[56] local report = exports[60] local listed_task = exports[61] local shrink_queue = exports[70] local set_state = exports[71] local route = exports[72] local make_ready = exports[73] local finish = exports[79] local blocked = exports[82] local retry_at = exports[83] local release_freed = exports[84] local pack = exports[87] local min = exports[94] local now = exports[103] local stamp = exports[104] local machine = exports[106] -- luacheck: ignore 211
+function() local remove = exports[10] local range = exports[11] local first = exports[12] local name = exports[20] local include = exports[25] local account = exports[27] local extension = exports[28] local class_by = exports[31] local parse_class = exports[32] local queue = exports[33] local key_limit_of = exports[45] local reserved = exports[56] local report = exports[60] local listed_task = exports[61] local shrink_queue = exports[70] local set_state = exports[71] local route = exports[72] local make_ready = exports[73] local finish = exports[79] local blocked = exports[82] local wait_for_limit = exports[83] local release_freed = exports[84] local pack = exports[87] local min = exports[94] local now = exports[103] local stamp = exports[104] local machine = exports[106] -- luacheck: ignore 211
 --@pool/claim.lua:3
 local function single_classes(worker, group)
   local found = {}
@@ -2082,7 +2088,7 @@ local function start(task, worker)
   local time = task.for_key > 0 and blocked(account(key_limit_of(task)))
   if time then
     set_state(task, 107, task.at)
-    return retry_at(key_limit_of(task), time)
+    return wait_for_limit(key_limit_of(task), time)
   end
   task.fence, task.starts = stamp(), min(task.starts + 1, 4294967295)
   set_state(task, 117, now, worker)
@@ -2415,6 +2421,8 @@ end
 local function fire(timer, subject)
   if timer == 'E' then
     expire(subject)
+  elseif timer == 'B' then
+    machine.ask_for_balance(subject)
   elseif timer == 'I' then
     machine.trim_archive()
     return 24
@@ -3672,6 +3680,70 @@ commands[37] = function(command)
 end
 --@pool/modules.lua:63
 end,
+function() local get = exports[3] local put = exports[4] local blob = exports[21] local record = exports[23] local set_timer = exports[24] local account = exports[27] local report = exports[60] local call = exports[86] local pack = exports[87] local read = exports[88] local byte = exports[90] local RECORDS = exports[97] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+--@pool/grants.lua:3
+commands[41] = function(command)
+  local limit, expected, waiting, running, latest, ledger, row, next = read('>I4c0I4c0I8I8I8I4c0I4c0I8', command, 2)
+  local each = account(limit)
+  machine.set_bounds(each, each.limit)
+  local fits = each.waiting <= waiting and each.running <= running and each.next <= latest
+  if not fits or (get('Q' .. limit) or '') ~= expected then return '\006' end
+  put('Q' .. limit, ledger ~= '' and ledger)
+  if row == '' then put('Z' .. limit, false) end
+  if next > 0 then each.next = next end
+  return commands[16]('\016' .. blob(limit) .. blob(row))
+end
+
+local function pace(limit)
+  local row = account(limit).limit
+  if not row or byte(row, -1) ~= 255 or #row < 10 then return end
+  local period, phase, is_yielding = read('>I4I4B', row, #row - 10 + 1)
+  return period, phase, is_yielding == 1
+end
+
+local function demand(limit)
+  local is_blocked, has_timer = record('>BB', get('Z' .. limit))
+  return is_blocked == 1, has_timer == 1
+end
+
+local function save_demand(limit, is_blocked, has_timer)
+  local key = 'Z' .. limit
+  local value = (is_blocked or has_timer) and pack('>BB', is_blocked and 1 or 0, has_timer and 1 or 0)
+  if value ~= (get(key) or false) then put(key, value) end
+end
+
+function machine.note_demand(limit, is_blocked, is_freed)
+  local period, _, is_yielding = pace(limit)
+  if not period then return end
+  local _, has_timer = demand(limit)
+  is_blocked = is_blocked and not account(limit).paused
+  if (is_blocked and period > 0 and not has_timer) or (is_freed and is_yielding) then
+    has_timer = true
+    set_timer(now, 'B' .. limit)
+  end
+  save_demand(limit, is_blocked, has_timer)
+end
+
+function machine.ask_for_balance(limit)
+  local period, phase, is_yielding = pace(limit)
+  local is_blocked = demand(limit)
+  local has_timer = is_blocked and (period or 0) > 0
+  if has_timer or is_yielding then report(synced.schedules, blob('Z' .. limit)) end
+  if has_timer then set_timer(now + period - (now + phase) % period, 'B' .. limit) end
+  save_demand(limit, is_blocked, has_timer)
+end
+
+
+commands[40] = function(command)
+  if header.format ~= 0 then return '\006' end
+  header.format = 128
+  local stored = pack('>BBBI8I8I8I8I8I8I8c8BI4c0', 128, 0, 0, 0, 0, 0, 0, 0, 0, 0, '\000\000\000\000\000\000\000\000', 0, 0, '')
+  local directory = read('>I4c0', command, 2)
+  call('HSET', RECORDS, 'H', stored, 'C', directory)
+  return '\000'
+end
+--@pool/modules.lua:64
+end,
 }
 
 
@@ -3763,9 +3835,10 @@ end
 if is_write and header.format == 3 and get('#') ~= get('=') then commands[29]() end
 for at = 3, #ARGV do
   local kind = byte(ARGV[at])
-  local is_closed = kind ~= 1
+  local is_closed = kind ~= 1 and kind ~= 40
     and (header.format == 0 or (header.migrating == 1 and kind ~= 21 and kind ~= 22))
   replies[at - 2] = refusal or is_closed and '\009' or commands[kind](ARGV[at])
+  if header.format == 128 then refusal = pack('BB', 10, 128) end
 end
 if not is_readable() then return replies end
 release_freed()
@@ -3786,5 +3859,5 @@ end
 flush()
 publish()
 return replies
---@pool/modules.lua:78
+--@pool/modules.lua:79
 end

@@ -259,18 +259,21 @@ impl Engine for Redis {
 
     fn pool(&self, id: PoolId, sink: Weak<dyn PoolSink>) -> Reply<'_, Arc<dyn PoolEngine>> {
         Box::pin(async move {
-            let (link, keys) = (self.link(&id.scope), self.place.pool(&id));
-            probe::pool(&link, &keys).await?;
-            Ok(Arc::new(RedisPool::new(link, keys, self.pool_receipt(&id), sink)) as Arc<dyn PoolEngine>)
+            probe::pool(&self.link(&id.scope), &self.place.pool(&id)).await?;
+            self.unchecked_pool(id, sink).await
         })
     }
 
     fn inspect_pool(&self, id: PoolId, sink: Weak<dyn PoolSink>) -> Reply<'_, Arc<dyn PoolEngine>> {
         Box::pin(async move {
-            let (link, keys) = (self.link(&id.scope), self.place.pool(&id));
-            pool::refuse_format_2(&link, &keys).await?;
-            Ok(Arc::new(RedisPool::new(link, keys, self.pool_receipt(&id), sink)) as Arc<dyn PoolEngine>)
+            pool::refuse_format_2(&self.link(&id.scope), &self.place.pool(&id)).await?;
+            self.unchecked_pool(id, sink).await
         })
+    }
+
+    fn unchecked_pool(&self, id: PoolId, sink: Weak<dyn PoolSink>) -> Reply<'_, Arc<dyn PoolEngine>> {
+        let pool = RedisPool::new(self.link(&id.scope), self.place.pool(&id), self.pool_receipt(&id), sink);
+        Box::pin(std::future::ready(Ok(Arc::new(pool) as Arc<dyn PoolEngine>)))
     }
 
     fn step(&self, step: Step) -> Reply<'_, Outcome> {

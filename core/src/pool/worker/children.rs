@@ -7,16 +7,18 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, start_name};
-use ponos_pool_model::pool::command::{Call, Command};
+use ponos_pool_model::pool::command::{Call, Claim, Command};
 use ponos_pool_model::pool::journal::Wait;
 use ponos_pool_model::pool::keys::{self, Fields, Key, part};
 use ponos_pool_model::pool::origin::{Origin, Relation};
+use ponos_pool_model::pool::records::State;
 use ponos_pool_model::pool::replay::events::Enqueued;
 use ponos_pool_model::pool::wire::Wire;
 
 use super::job::Job;
+use crate::pool::Pool;
 use crate::pool::enqueue::explain_refusal;
-use crate::pool::patience::with_room;
+use crate::pool::shared::fenced;
 use crate::pool::{NewTasks, Task, TaskOptions};
 
 const CALL: CheckpointKind = CheckpointKind::Call;
@@ -142,8 +144,7 @@ impl Job {
                 self.record_of(name, Checkpoint { child, ..self.new_checkpoint(CALL, NEVER) }, Bytes::new());
             let call = Box::new(Call { record: record.clone(), add: new.marked(add) });
             let call = if new.options.detached { Command::CallDetached(call) } else { Command::Call(call) };
-            let stored =
-                with_room(new.options.wait_for_room, || self.store(record.clone(), call.clone(), None));
+            let stored = pool.with_room(&new, || self.store(record.clone(), call.clone(), None));
             let child = stored.await.map_err(|error| explain_refusal(&new, false, error))?.checkpoint.child;
             Ok(Task { is_new: child == record.new.checkpoint.child, ..pool.handle(child) })
         };
@@ -171,6 +172,10 @@ impl Job {
     /// Refuses a child that would wait for this task.
     fn check_child(&self, name: &str, NewTasks { options, .. }: &NewTasks) -> Result<()> {
         let spec = &self.run.task.spec;
+        if let Some(Err(error)) = self.runner.crew.pool.parts().map(|whole| whole.check_child(spec, options))
+        {
+            return Err(self.lasting(ErrorKind::Invalid, name, &format!("is refused: {}", error.message())));
+        }
         let keeps_key = spec.at_once <= 1 && options.tenant == spec.tenant;
         let cause = match options.key.as_deref().filter(|key| keeps_key && self.key() == Some(key)) {
             Some(key) => {
@@ -227,6 +232,19 @@ impl Job {
         }
     }
 
+    /// The claim that a pool has to check when it adds a task for this run. Another part cannot, so it is checked here, just before.
+    async fn claim_for(&self, target: &Pool) -> Result<Claim> {
+        let own = &self.runner.pool.shared;
+        let claim = self.run.task.claim();
+        if target.shared.id == own.id {
+            return Ok(claim);
+        }
+        let stored = own.task(&claim.id).await?;
+        let counts =
+            stored.is_some_and(|task| task.head.state == State::Running && task.head.fence == claim.fence);
+        if counts && self.runner.counts(&self.run) { Ok(Claim::default()) } else { Err(fenced()) }
+    }
+
     /// Adds a task, unless this call has done so in an earlier run.
     pub(super) async fn enqueue_once(
         &self,
@@ -234,7 +252,7 @@ impl Job {
         payload: Bytes,
         options: TaskOptions,
     ) -> Result<Task> {
-        let pool = self.runner.pool.for_tenant(self.tenant());
+        let pool = self.runner.crew.pool.for_tenant(self.tenant());
         self.note_activity();
         self.check_run()?;
         let new = pool.prepare(kind, vec![payload.clone()], options)?;
@@ -256,7 +274,8 @@ impl Job {
         if self.run.journal.lock().replay.has_unstored_delivery() {
             self.store_events().await?;
         }
-        let child = pool.add_one(new, false, self.run.task.claim()).await?;
+        let part = pool.part_for(&new).await?;
+        let child = part.add_one(new, false, self.claim_for(&part).await?).await?;
         self.crash_after(point)?;
         self.adopt(&child.id);
         if !self.run.task.is_resident() {

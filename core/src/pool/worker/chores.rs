@@ -14,7 +14,7 @@ use ponos_pool_model::pool::command::{Command, Synced};
 use ponos_pool_model::pool::store::Table;
 use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::why::listed;
-use ponos_pool_model::pool::{TaskId, routes};
+use ponos_pool_model::pool::{TaskId, keys, routes};
 
 use super::runner::{Runner, State};
 use crate::pool::{schedule, zones};
@@ -27,9 +27,12 @@ const ATTEMPTS: usize = 5;
 
 impl Runner {
     /// Begins the chores of a reply. `routed` is that of the reply before.
-    pub(super) fn do_chores(self: &Arc<Self>, state: &State, synced: &mut Synced, routed: u64) {
+    pub(super) fn do_chores(self: &Arc<Self>, state: &mut State, synced: &mut Synced, routed: u64) {
         for key in std::mem::take(&mut synced.schedules) {
-            self.spawn_chore(|runner| async move { runner.tick(key).await });
+            match key.strip_prefix(&keys::demand("")[..]) {
+                Some(limit) => self.balance_soon(state, limit.to_vec()),
+                None => self.spawn_chore(|runner| async move { runner.tick(key).await }),
+            }
         }
         for id in std::mem::take(&mut synced.overdue) {
             self.spawn_chore(|runner| async move { runner.fail_open(id).await });
@@ -61,7 +64,7 @@ impl Runner {
         }
     }
 
-    fn spawn_chore<F: Future<Output = Result<()>> + Send + 'static>(
+    pub(super) fn spawn_chore<F: Future<Output = Result<()>> + Send + 'static>(
         self: &Arc<Self>,
         chore: impl FnOnce(Arc<Self>) -> F,
     ) {

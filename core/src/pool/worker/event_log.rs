@@ -128,7 +128,7 @@ impl Runner {
         // Without its last events, the next run is like one after a crash.
         if self.write_events(run).await.is_ok() && is_cached {
             let snapshot = run.journal.lock().snapshot();
-            self.journals.lock().insert(&run.task, snapshot);
+            self.journals.lock().insert(&run.task, snapshot, self.crew.size());
         }
     }
 }

@@ -54,7 +54,7 @@ impl Runner {
         let Some((options, payload)) = task.input(&body) else {
             return state.ends.push(refusal(Outcome::GiveUp(unreadable(&task.id).message().to_owned())));
         };
-        if !self.runtime.lease.holds() || state.is_closing {
+        if !self.lease.holds() || state.is_closing {
             return state.ends.push(refusal(Outcome::Unstarted));
         }
         let suspicion = task.suspicion();
@@ -84,9 +84,11 @@ impl Runner {
         }
         let options = options.or(&self.handlers.defaults_of(&task.spec.kind));
         let time_limit = options.time_limit.map(Duration::from_millis);
-        let permit =
-            self.runtime.admit(Terms { is_unlimited: task.is_resident(), is_cooperative: false, time_limit });
-        let run = Arc::new(Run::new(task, options, body, payload, permit.call.clone()));
+        let permit = self.runtime.admit_under(
+            &self.lease,
+            Terms { is_unlimited: task.is_resident(), is_cooperative: false, time_limit },
+        );
+        let run = Arc::new(Run::new(self.index, task, options, body, payload, permit.call.clone()));
         state.runs.insert((run.task.id.clone(), run.task.head.fence), run.clone());
         // A test of a time limit wants the clock to pass its slow handler, and a resident never returns.
         let is_passed_soon = time_limit.is_some() || run.task.is_resident();

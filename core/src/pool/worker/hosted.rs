@@ -39,12 +39,12 @@ impl Pool {
 impl Worker {
     #[doc(hidden)]
     pub fn runtime(&self) -> &Runtime<SharedRun> {
-        &self.runner.runtime
+        &self.crew.runtime
     }
 
     #[doc(hidden)]
     pub fn task(&self, SharedRun(run): SharedRun) -> Box<HostedTask> {
-        Box::new(HostedTask { job: Job::new(self.runner.clone(), run), mailbox: OnceLock::new() })
+        Box::new(HostedTask { job: Job::new(self.runners[run.part].clone(), run), mailbox: OnceLock::new() })
     }
 }
 

@@ -52,7 +52,7 @@ impl Job {
         // A handler that was told to stop makes calls while it cleans up.
         let was_just_stopped = self.run.stopped_at.get().is_some_and(|at| time::awake() < *at + PATIENCE);
         let is_unwinding = was_just_stopped
-            && !self.runner.rounds.borrow().never_unwinds
+            && !self.runner.crew.rounds.borrow().never_unwinds
             && self.run.call.status().stage == Stage::Running;
         if is_unwinding || !self.run.journal.lock().take_late_branch() {
             return;

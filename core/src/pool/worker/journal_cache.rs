@@ -19,12 +19,13 @@ pub(super) struct JournalCache {
 }
 
 impl JournalCache {
-    pub(super) fn insert(&mut self, task: &Task, snapshot: Snapshot) {
+    /// A worker has one cache for each of its `parts`.
+    pub(super) fn insert(&mut self, task: &Task, snapshot: Snapshot, parts: usize) {
         self.take(&task.id);
         self.bytes += snapshot.bytes();
         self.fences.insert(task.id.clone(), task.head.fence);
         self.journals.insert(task.head.fence, (task.clone(), snapshot));
-        while self.bytes > CACHE_BYTES
+        while self.bytes > CACHE_BYTES / parts
             && let Some((_, (oldest, snapshot))) = self.journals.pop_first()
         {
             self.fences.remove(&oldest.id);

@@ -19,7 +19,7 @@ struct Lender {
 
 impl Parent for Lender {
     fn is_in(&self, pool: &Parents) -> bool {
-        self.runner.upgrade().is_some_and(|runner| std::ptr::eq(&runner.pool.shared.parents, pool))
+        self.runner.upgrade().is_some_and(|runner| std::ptr::eq(&*runner.pool.shared.parents, pool))
     }
 
     fn lend(&self) -> Option<Box<dyn Loan>> {

@@ -35,15 +35,11 @@ impl Runner {
             retention: Some(self.retention()),
             activity: Some(Activity::default()),
         };
-        let alike = shared.members().await?.into_iter().filter(|other| {
-            !other.draining && other.member.group == member.group && other.member.kinds == member.kinds
-        });
-        let others: Vec<_> =
-            alike.map(|other| Candidate { node: other.id, weight: other.member.weight }).collect();
-        let me = balanced_id(0..shared.options.slots, &others, options.weight, time::random_u64());
+        self.declare_options().await?;
+        let me = self.new_id(&member).await?;
         let before = {
             let state = &mut *self.state.lock();
-            self.runtime.lease.change(|lease, _| lease.revoke());
+            self.lease.change(|lease, _| lease.revoke());
             state.must_sync = true;
             std::mem::replace(&mut state.session, Session::new(me, member.clone())).me
         };
@@ -59,6 +55,33 @@ impl Runner {
         // Others may have died before their heartbeats were lost.
         self.tasks.spawn(self.clone().restore_heartbeats(me));
         Ok(())
+    }
+
+    /// Stores the options that hold for the whole pool, once, and before its first task can end.
+    async fn declare_options(&self) -> Result<()> {
+        if self.state.lock().has_declared {
+            return Ok(());
+        }
+        let shared = &self.pool.shared;
+        self.handlers.declare_on_dead(shared).await?;
+        if let Some(bytes) = self.options.keep_record_bytes {
+            shared.apply(Command::LimitArchive(bytes.min(NEVER).div_ceil(self.crew.size() as u64))).await?;
+        }
+        self.state.lock().has_declared = true;
+        Ok(())
+    }
+
+    async fn new_id(&self, member: &Member) -> Result<WorkerId> {
+        if let Some(sharing) = &self.crew.sharing {
+            return Ok(sharing.next_id(self.state.lock().session.me));
+        }
+        let shared = &self.pool.shared;
+        let alike = shared.members().await?.into_iter().filter(|other| {
+            !other.draining && other.member.group == member.group && other.member.kinds == member.kinds
+        });
+        let others: Vec<_> =
+            alike.map(|other| Candidate { node: other.id, weight: other.member.weight }).collect();
+        Ok(balanced_id(0..shared.options.slots, &others, member.weight, time::random_u64()))
     }
 
     /// Ends the membership. What the worker still holds returns to the queues, without counting as a crash.
@@ -77,13 +100,14 @@ impl Runner {
             }
             tracing::warn!(
                 pool = self.pool.name(),
+                part = self.crew.sharing.as_ref().map(|_| self.index),
                 running = self.running(),
                 "the worker cannot renew its lease: it stops its handlers, and starts no tasks until the store takes writes"
             );
         };
         let engine = &self.pool.shared.engine;
         let position = || engine.write_position().map(|read| self.unless_stuck(read));
-        self.runtime.lease.keep(|| engine.now(), position, report, |duty| self.do_duty(duty)).await
+        self.lease.keep(|| engine.now(), position, report, |duty| self.do_duty(duty)).await
     }
 
     /// A stuck worker lets its lease end on purpose. If it is alone, that looks like a standstill.
@@ -112,7 +136,7 @@ impl Runner {
 
     /// A heartbeat is the engine's time, so that a program that only looks can tell which workers live.
     async fn renew(self: Arc<Self>, me: WorkerId) {
-        let (shared, sent) = (&self.pool.shared, self.runtime.lease.clock());
+        let (shared, sent) = (&self.pool.shared, self.lease.clock());
         let beat = {
             let session = &mut self.state.lock().session;
             session.beat = session.beat.max(shared.engine.now()) + 1;
@@ -133,7 +157,7 @@ impl Runner {
     fn extend_lease(&self, me: WorkerId, sent: u64) {
         let session = &self.state.lock().session;
         if session.me == me && session.has_joined {
-            self.runtime.lease.change(|lease, now| lease.renewed(sent, now));
+            self.lease.change(|lease, now| lease.renewed(sent, now));
         }
     }
 
@@ -143,7 +167,7 @@ impl Runner {
         if self.state.lock().session.me != me {
             return;
         }
-        let dead = self.runtime.lease.change(|lease, now| lease.see(&beats, now)).unwrap_or_default();
+        let dead = self.lease.change(|lease, now| lease.see(&beats, now)).unwrap_or_default();
         let mut has_evicted = false;
         for (worker, beat) in dead.into_iter().filter(|(worker, _)| *worker != me) {
             if shared.evict(worker, beat).await.is_ok() {
@@ -181,7 +205,7 @@ impl Runner {
             "others have taken this worker for dead, or the server has lost data: it stops what runs and joins again"
         );
         self.state.lock().session.has_joined = false;
-        self.runtime.lease.change(|lease, _| lease.revoke());
+        self.lease.change(|lease, _| lease.revoke());
     }
 
     /// Lets the lease end while the handlers are stuck, so that other workers take over.

@@ -6,6 +6,7 @@ mod chores;
 mod compensation;
 mod crash_state;
 mod crashes;
+mod crew;
 mod dead_letters;
 mod decline;
 mod departure;
@@ -38,9 +39,11 @@ mod run;
 mod runner;
 mod scheduler;
 mod session;
+mod sharing;
 mod step_retries;
 mod suspension;
 mod waits;
+mod weighing;
 mod writes;
 
 use std::collections::BTreeMap;
@@ -59,11 +62,10 @@ use ponos_macros::boxed;
 
 use ponos_base::handler::Host;
 use ponos_model::error::{Error, Result};
-use ponos_pool_model::pool::NEVER;
-use ponos_pool_model::pool::command::Command;
 use ponos_pool_model::pool::records::Served;
 use ponos_pool_model::pool::task::Options;
 
+use self::crew::Crew;
 use self::runner::Runner;
 use super::Pool;
 use super::options::{KindOptions, WorkOptions, check_name};
@@ -292,12 +294,7 @@ impl Pool {
             }
             options.check()?;
             handlers.check()?;
-            // Before its first task can end.
-            handlers.declare_on_dead(&self.shared).await?;
-            if let Some(bytes) = options.keep_record_bytes {
-                self.shared.apply(Command::LimitArchive(bytes.min(NEVER))).await?;
-            }
-            Ok(Worker { runner: Runner::begin(self, handlers, options, host).await? })
+            Crew::begin(self, handlers, options, host).await
         };
         begun.await.map_err(|error: Error| error.at("pool.work", self.name()))
     }
@@ -307,12 +304,14 @@ impl Pool {
 /// other workers get its tasks after the lease.
 #[must_use = "dropped, it ends at once"]
 pub struct Worker {
-    runner: Arc<Runner>,
+    crew: Arc<Crew>,
+    /// One for each part of the pool.
+    runners: Vec<Arc<Runner>>,
 }
 
 impl std::fmt::Debug for Worker {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "Worker({:?})", self.runner)
+        write!(out, "Worker({:?})", self.crew.pool.name())
     }
 }
 
@@ -321,24 +320,24 @@ impl Worker {
     /// [grace](WorkOptions::grace); those that still run then are stopped and moved to other workers, which
     /// uses up no retry. If you cancel this call, closing continues.
     pub async fn close(&self) {
-        self.runner.close();
-        self.runner.ended().await;
+        self.runners.iter().for_each(|runner| runner.close());
+        self.ended().await;
     }
 
     /// Waits until it has ended: it was closed, or its pool or client was.
     pub async fn ended(&self) {
-        self.runner.ended().await;
+        self.crew.ended().await;
     }
 
     /// How many of its handlers have not returned, including those that run on after their time limit.
     #[must_use]
     pub fn running(&self) -> usize {
-        self.runner.running()
+        self.runners.iter().map(|runner| runner.running()).sum()
     }
 }
 
 impl Drop for Worker {
     fn drop(&mut self) {
-        self.runner.tasks.stop();
+        self.crew.tasks.stop();
     }
 }

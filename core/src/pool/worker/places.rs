@@ -58,7 +58,7 @@ impl Job {
             }
             let bytes = HANDLER_BYTES + run.body.len() + run.journal.lock().bytes();
             let _memory =
-                runner.waiting_handlers.acquire_many(bytes.min(WAITING_HANDLERS_BYTES) as u32).await;
+                runner.crew.waiting_handlers.acquire_many(bytes.min(WAITING_HANDLERS_BYTES) as u32).await;
             // Its wait may have ended meanwhile.
             let Some(is_retry_pause) = run.journal.lock().lend_place() else { continue };
             let room = LentRoom::new(runner.clone(), run.clone());
@@ -82,7 +82,7 @@ impl Job {
                 return;
             }
             // Only the first in line is woken when a place is free.
-            let _first = self.runner.line_for_places.lock().await;
+            let _first = self.runner.crew.line_for_places.lock().await;
             while !room.try_reclaim() {
                 self.runner.runtime.until(Condition::MayStart).await;
             }

@@ -25,20 +25,36 @@ impl Runner {
         while let Some(Pushed { number, room, mut synced, .. }) = state.session.next_push() {
             let is_listed_idle = synced.claimed.len() < room as usize;
             self.refuse_beyond_room(state, &mut synced.claimed);
+            let starts = synced.claimed.len();
             self.accept(state, number, synced);
             state.is_listed_idle = is_listed_idle;
+            self.count_starts(state, room, starts);
             // Its room may have grown since its own last sync.
             state.must_sync |= !is_listed_idle && self.room(state) > 0;
         }
     }
 
     /// Its room may also have shrunk, because waiting handlers have taken their places back.
-    fn refuse_beyond_room(&self, state: &mut State, claimed: &mut Vec<Claimed>) {
-        let room = self.room(state).min(claimed.len());
-        for surplus in claimed.split_off(room) {
-            let task = Task::decode(surplus.id, surplus.head);
-            let now = self.pool.shared.engine.now();
-            state.ends.extend(task.map(|task| task.end(&Options::default(), Outcome::Unstarted, now, 0)));
+    pub(super) fn refuse_beyond_room(&self, state: &mut State, claimed: &mut Vec<Claimed>) {
+        let mut room = self.room(state);
+        if claimed.len() <= room {
+            return;
         }
+        claimed.retain(|claim| {
+            let task = Task::decode(claim.id.clone(), claim.head.clone());
+            // A resident needs no room.
+            let Some(task) = task.filter(|task| !task.is_resident()) else { return true };
+            let fits = room > 0;
+            room -= usize::from(fits);
+            if !fits {
+                state.ends.push(task.end(
+                    &Options::default(),
+                    Outcome::Unstarted,
+                    self.pool.shared.engine.now(),
+                    0,
+                ));
+            }
+            fits
+        });
     }
 }

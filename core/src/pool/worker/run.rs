@@ -25,6 +25,8 @@ use super::done::Done;
 
 /// A run of a task on this worker.
 pub(super) struct Run {
+    /// The number of its part of the pool.
+    pub(super) part: usize,
     pub(super) task: Task,
     pub(super) options: Options,
     /// Its own options and its payload, as they are stored.
@@ -185,6 +187,7 @@ impl Mail {
 
 impl Run {
     pub(super) fn new(
+        part: usize,
         task: Task,
         options: Options,
         body: Bytes,
@@ -204,6 +207,7 @@ impl Run {
             start: Once::new(),
         };
         Self {
+            part,
             task,
             options,
             body,

@@ -9,7 +9,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use ponos_base::handler::{Condition, Host, Runtime};
+use ponos_base::handler::{Condition, Runtime};
 use ponos_base::lease::Lease;
 use ponos_base::rt::{Tasks, set};
 use ponos_base::time::settable::Busy;
@@ -22,13 +22,15 @@ use ponos_model::suspect::Suspects;
 use ponos_pool_model::pool::command::{End, Notice};
 use ponos_pool_model::pool::{NEVER, TaskId};
 use smol_str::SmolStr;
-use tokio::sync::{Notify, Semaphore, watch};
+use tokio::sync::{Notify, watch};
 
 use super::Handlers;
+use super::crew::{Crew, UNFETCHED};
 use super::journal_cache::JournalCache;
 use super::observations::Observations;
 use super::run::{Run, SharedRun};
 use super::session::Session;
+use super::sharing::Share;
 use crate::pool::Pool;
 use crate::pool::meters::KindMeters;
 use crate::pool::options::WorkOptions;
@@ -36,23 +38,23 @@ use crate::pool::options::WorkOptions;
 /// How long a worker on standby waits for the one that was woken.
 const STANDBY: Duration = Duration::from_millis(25);
 
-/// How long a task may wait for a language that is busy, before it goes back to the queue for another worker.
-const UNFETCHED: Duration = Duration::from_millis(100);
-
 /// The memory for the waiting handlers of one worker.
 pub(super) const WAITING_HANDLERS_BYTES: usize = 128 << 20;
 
-/// A worker in its pool.
+/// A worker in its pool, or in one part of that.
 pub(crate) struct Runner {
+    pub(super) crew: Arc<Crew>,
+    /// The number of its part.
+    pub(super) index: usize,
     pub(super) pool: Pool,
     pub(super) link: Arc<dyn PoolEngine>,
     /// It gets notices as long as this is there.
     _subscriber: Arc<Subscriber>,
-    pub(super) handlers: Handlers,
+    pub(super) handlers: Arc<Handlers>,
     /// By kind.
     pub(super) meters: BTreeMap<SmolStr, Arc<KindMeters>>,
     pub(super) options: WorkOptions,
-    pub(super) tasks: Tasks,
+    pub(super) tasks: Arc<Tasks>,
     pub(super) state: Mutex<State>,
     /// Wakes the scheduler.
     pub(super) wake: Notify,
@@ -60,11 +62,7 @@ pub(crate) struct Runner {
     /// Keeps a test's clock from skipping what the scheduler has to do.
     pub(super) busy: Busy,
     pub(super) runtime: Arc<Runtime<SharedRun>>,
-    /// The free memory for handlers that wait without a place, in bytes.
-    pub(super) waiting_handlers: Semaphore,
-    /// The handlers that want their places back.
-    pub(super) line_for_places: tokio::sync::Mutex<()>,
-    pub(super) rounds: watch::Sender<Rounds>,
+    pub(super) lease: Arc<Lease>,
     /// Shared by the signals of late branches that are on their way. A worker that closes waits for them.
     pub(super) late_signals: Arc<tokio::sync::RwLock<()>>,
     pub(super) journals: Mutex<JournalCache>,
@@ -112,6 +110,9 @@ pub(super) struct State {
     /// Whether that has lasted for `max_blocked`. Then it does not renew its lease.
     pub(super) is_stuck: bool,
     pub(super) observations: Observations,
+    /// Whether it has stored the options that hold for the whole pool.
+    pub(super) has_declared: bool,
+    pub(super) share: Share,
 }
 
 #[derive(Default)]
@@ -140,12 +141,6 @@ impl PoolSink for Subscriber {
     }
 }
 
-impl std::fmt::Debug for Runner {
-    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "{:?}", self.pool.name())
-    }
-}
-
 /// Announces the end of a worker, whatever ends it.
 struct Ending(Arc<Runner>);
 
@@ -155,53 +150,73 @@ impl Drop for Ending {
             let worker = self.0.state.lock().session.me;
             self.0.link.withdraw(worker);
         }
-        self.0.runtime.end();
-        self.0.runtime.lease.change(|lease, _| lease.revoke());
+        self.0.crew.note_end_of_runner();
+        self.0.lease.change(|lease, _| lease.revoke());
         self.0.busy.rest(None);
         self.0.ended.send_replace(true);
     }
 }
 
 impl Runner {
-    /// Joins the pool and begins to work.
-    #[boxed]
-    pub(super) async fn begin(
-        pool: &Pool,
-        handlers: Handlers,
+    pub(super) async fn new(
+        crew: &Arc<Crew>,
+        index: usize,
+        pool: Pool,
+        handlers: Arc<Handlers>,
         options: WorkOptions,
-        host: Host,
     ) -> Result<Arc<Self>> {
-        let (shared, subscriber) = (&pool.shared, Arc::new(Subscriber::default()));
-        let sink: Arc<dyn PoolSink> = subscriber.clone();
-        let link = shared.read(|| shared.engine.pool(shared.id.clone(), Arc::downgrade(&sink))).await?;
+        let shared = pool.shared.clone();
+        let subscriber = Arc::new(Subscriber::default());
+        let sink: Weak<dyn PoolSink> = Arc::<Subscriber>::downgrade(&subscriber);
+        let (link, lease) = if crew.sharing.is_some() {
+            (
+                shared.engine.unchecked_pool(shared.id.clone(), sink).await?,
+                Lease::new(Some(shared.options.lease)),
+            )
+        } else {
+            (
+                shared.read(|| shared.engine.pool(shared.id.clone(), sink.clone())).await?,
+                crew.runtime.lease.clone(),
+            )
+        };
         let kinds = handlers.kinds.keys();
         let runner = Arc::new(Self {
-            pool: pool.clone(),
+            crew: crew.clone(),
+            index,
+            pool,
+            lease,
             link,
             _subscriber: subscriber.clone(),
             meters: kinds.map(|kind| (kind.into(), shared.meters.kinds.get(kind))).collect(),
-            runtime: Runtime::new(host, options.concurrency, Lease::new(Some(shared.options.lease))),
+            runtime: crew.runtime.clone(),
             handlers,
             options,
-            tasks: Tasks::new().ok_or_else(|| shared.closed())?,
+            tasks: crew.tasks.clone(),
             state: Mutex::new(State { due: NEVER, ..State::default() }),
             wake: Notify::new(),
             has_pushes: Notify::new(),
             busy: Busy::library(),
-            waiting_handlers: Semaphore::new(WAITING_HANDLERS_BYTES),
-            line_for_places: tokio::sync::Mutex::default(),
-            rounds: watch::Sender::default(),
             late_signals: Arc::default(),
             journals: Mutex::default(),
             is_routing: AtomicBool::new(false),
             ended: watch::Sender::new(false),
         });
         drop(subscriber.0.set(Arc::downgrade(&runner)));
-        runner.join().await?;
-        let ending = Ending(runner.clone());
-        let leaves = shared.end.subscribe();
-        runner.tasks.spawn(async move { ending.0.live(leaves).await });
         Ok(runner)
+    }
+
+    /// Joins its part and begins to work.
+    #[boxed]
+    pub(super) async fn begin(self: &Arc<Self>) -> Result<()> {
+        self.join().await?;
+        self.spawn();
+        Ok(())
+    }
+
+    pub(super) fn spawn(self: &Arc<Self>) {
+        let ending = Ending(self.clone());
+        let leaves = self.crew.pool.shared.end.subscribe();
+        self.tasks.spawn(async move { ending.0.live(leaves).await });
     }
 
     /// Lives until it has left. `leaves` is set when its handle of the pool ends, which waits until it is dropped.
@@ -209,7 +224,7 @@ impl Runner {
         tokio::select! {
             biased;
             never = self.keep_lease() => match never {},
-            never = self.runtime.drive(|silence| self.follow_silence(silence), || ()) => match never {},
+            never = self.runtime.follow_lease(&self.lease), if self.crew.sharing.is_some() => match never {},
             never = self.follow_pushes() => match never {},
             () = self.follow_quarantine() => {}
             () = self.work() => drop(self.late_signals.write().await),
@@ -222,8 +237,9 @@ impl Runner {
         tokio::select! {
             biased;
             () = self.runtime.until(Condition::IsClosing) => {}
-            () = set(leaves) => self.close(),
+            () = set(leaves) => {}
         }
+        self.close();
         self.runtime.until(Condition::IsClosed).await;
         self.state.lock().session.is_past_grace = true;
         self.wake_scheduler();
@@ -239,7 +255,7 @@ impl Runner {
     }
 
     /// Returns the tasks that a busy language does not fetch. The lease is safe meanwhile, but only for `max_blocked`.
-    fn follow_silence(&self, length: Duration) {
+    pub(super) fn follow_silence(&self, length: Duration, has_unfetched_tasks: bool) {
         let mut state = self.state.lock();
         let blocked_since = &mut state.observations.blocked_since;
         if length < BLOCKED {
@@ -247,8 +263,8 @@ impl Runner {
         } else if *blocked_since == 0 {
             *blocked_since = self.pool.shared.engine.now().saturating_sub(time::whole_ms(length));
         }
-        let is_stalled =
-            length >= UNFETCHED && (self.runtime.with(|calls| calls.return_queued()) || state.is_stalled);
+        let is_stalled = length >= UNFETCHED
+            && (self.runtime.with(|calls| calls.return_queued()) || has_unfetched_tasks || state.is_stalled);
         if std::mem::replace(&mut state.is_stalled, is_stalled) != is_stalled {
             state.must_sync = true;
             self.wake_scheduler();
@@ -259,6 +275,11 @@ impl Runner {
 
     /// Has the scheduler look at the state, after that was changed.
     pub(super) fn wake_scheduler(&self) {
+        self.notify_scheduler();
+        self.pass_room_on_if_absent();
+    }
+
+    pub(super) fn notify_scheduler(&self) {
         if !self.has_ended() {
             self.busy.resume();
         }
@@ -272,6 +293,9 @@ impl Runner {
 
     /// To be called when it has got more room.
     pub(super) fn sync_unless_idle(&self) {
+        if self.crew.sharing.is_some() {
+            return self.pass_room_on();
+        }
         let is_listed_idle = self.state.lock().is_listed_idle;
         if !is_listed_idle {
             self.sync_now();
@@ -299,9 +323,5 @@ impl Runner {
 
     pub(super) fn has_ended(&self) -> bool {
         *self.ended.borrow()
-    }
-
-    pub(super) async fn ended(&self) {
-        set(&mut self.ended.subscribe()).await;
     }
 }

@@ -37,12 +37,16 @@ const GATHERING: Duration = Duration::from_millis(2);
 
 /// What the scheduler does next.
 enum Next {
+    Call(Call),
+    Wait(Option<Instant>),
+    Leave,
+}
+
+enum Call {
     Sync(Sync),
     Sweep,
     /// Both at once, so that they share a commit.
     SweepAndSync(Sync),
-    Wait(Option<Instant>),
-    Leave,
 }
 
 /// Exponential backoff with jitter, after `failures` failed calls in a row.
@@ -59,7 +63,9 @@ impl Runner {
     #[boxed]
     pub(super) async fn work(self: &Arc<Self>) {
         loop {
-            let is_evicted = self.schedule().await.is_err();
+            // It has not joined a part that was down at its start.
+            let has_joined = self.state.lock().session.has_joined;
+            let is_evicted = has_joined && self.schedule().await.is_err();
             if is_evicted {
                 self.lose_membership();
             }
@@ -98,16 +104,10 @@ impl Runner {
             let step = if self.is_closing() && !is_draining {
                 self.drain().await.map(|()| is_draining = true)
             } else {
-                match self.next() {
-                    Next::Sync(sync) => self.sync(sync).await,
-                    Next::Sweep => self.sweep().await,
-                    Next::SweepAndSync(sync) => {
-                        // Retention has to keep up with the ends.
-                        let sweeps = sync.ends.len().div_ceil(TASKS_PER_SWEEP).max(1);
-                        let sweeping = try_join_all((0..sweeps).map(|_| self.sweep()));
-                        let (swept, synced) = tokio::join!(biased; sweeping, self.sync(sync));
-                        synced.and(swept).map(drop)
-                    }
+                let next = self.next();
+                self.pass_room_on();
+                match next {
+                    Next::Call(call) => self.without_blocking_others(self.make_call(call)).await,
                     Next::Leave => return Ok(()),
                     Next::Wait(until) => {
                         self.wait(until).await;
@@ -127,6 +127,20 @@ impl Runner {
                     failures += 1;
                     pause(failures).await;
                 }
+            }
+        }
+    }
+
+    async fn make_call(self: &Arc<Self>, call: Call) -> Result<()> {
+        match call {
+            Call::Sync(sync) => self.sync(sync).await,
+            Call::Sweep => self.sweep().await,
+            Call::SweepAndSync(sync) => {
+                // Retention has to keep up with the ends.
+                let sweeps = sync.ends.len().div_ceil(TASKS_PER_SWEEP).max(1);
+                let sweeping = try_join_all((0..sweeps).map(|_| self.sweep()));
+                let (swept, synced) = tokio::join!(biased; sweeping, self.sync(sync));
+                synced.and(swept).map(drop)
             }
         }
     }
@@ -180,7 +194,10 @@ impl Runner {
             state.session.recover_lost_pushes();
         }
         let session = &state.session;
-        let must_sync = state.must_sync || !state.ends.is_empty() || session.number != session.confirmed;
+        let must_sync = self.has_turn(state)
+            || state.must_sync
+            || !state.ends.is_empty()
+            || session.number != session.confirmed;
         if let Some(until) =
             session.gathers_until.filter(|until| must_sync && state.open > 0 && time::now() < *until)
         {
@@ -190,13 +207,13 @@ impl Runner {
         if session.sweep <= now && has_turn && !state.is_closing {
             state.session.swept_after = session.confirmed;
             return if must_sync && self.are_commits_scarce() {
-                Next::SweepAndSync(self.request(state))
+                Next::Call(Call::SweepAndSync(self.request(state)))
             } else {
-                Next::Sweep
+                Next::Call(Call::Sweep)
             };
         }
         if must_sync {
-            return Next::Sync(self.request(state));
+            return Next::Call(Call::Sync(self.request(state)));
         }
         if state.is_closing {
             let has_drained = state.runs.is_empty() || (session.is_past_grace && state.open == 0);
@@ -209,7 +226,7 @@ impl Runner {
         let lag = lag + lag * (session.me % 16) as u32 / 32;
         let due = state.due.saturating_add(time::whole_ms(lag)).min(session.sweep);
         if due <= now && session.last.keeps_time {
-            return Next::Sync(self.request(state));
+            return Next::Call(Call::Sync(self.request(state)));
         }
         // Timers that keep another worker busy are overdue all the time.
         let due = if session.last.keeps_time { due } else { due.max(now + time::whole_ms(lag) / 2) };
@@ -226,21 +243,15 @@ impl Runner {
         Next::Wait(until)
     }
 
-    fn takes_work(&self, state: &State) -> bool {
-        self.runtime.lease.holds() && !state.is_closing && !state.is_stalled
-    }
-
-    /// The number of tasks that it can start now.
-    pub(super) fn room(&self, state: &State) -> usize {
-        let is_open = self.takes_work(state) && !self.pool.shared.quarantine.is_closed();
-        if is_open { self.runtime.with(|calls| calls.room()) } else { 0 }
+    pub(super) fn takes_work(&self, state: &State) -> bool {
+        self.lease.holds() && !state.is_closing && !state.is_stalled
     }
 
     fn request(&self, state: &mut State) -> Sync {
         (state.must_sync, state.standby, state.due) = (false, None, NEVER);
         state.is_listed_idle = false;
         let takes_work = self.takes_work(state);
-        let room = self.room(state);
+        let room = self.reserve_room(state);
         let running = self.runtime.with(|calls| calls.admitted());
         let mut bytes = 0;
         let ends = state.ends.iter().take(self.link.tasks_per_sync()).take_while(|end| {
@@ -279,7 +290,7 @@ impl Runner {
         match reply {
             // The engine has given this number twice, so it has lost the push.
             Ok(Reply::Synced(_)) if has_crossed_push => return Err(fenced()),
-            Ok(Reply::Synced(synced)) => {
+            Ok(Reply::Synced(mut synced)) => {
                 // A recovery returns one page of claims, whose size depends on the engine and its release.
                 let last = synced
                     .claimed
@@ -287,7 +298,13 @@ impl Runner {
                     .filter(|_| recovers && synced.claimed.len() + synced.given_up.len() >= TASKS_PER_SYNC);
                 state.session.recovered = last.and_then(|last| Some(Head::decode(last.head.clone())?.fence));
                 state.is_listed_idle = synced.claimed.len() < room as usize;
+                let starts = synced.claimed.len();
+                // If the reply was slow or lost, other parts may have got its room.
+                if self.crew.sharing.is_some() {
+                    self.refuse_beyond_room(state, &mut synced.claimed);
+                }
                 self.accept(state, number, synced);
+                self.count_starts(state, room, starts);
             }
             // The sync was applied behind a push, and its reply was pushed too.
             Ok(Reply::Done(())) if state.session.confirmed > number => {}

@@ -96,7 +96,7 @@ impl Job {
 impl Runner {
     /// Whether a run may still write.
     pub(super) fn counts(&self, run: &Run) -> bool {
-        self.runtime.lease.holds() && !run.control.borrow().is_over
+        self.lease.holds() && !run.control.borrow().is_over
     }
 
     /// Writes a part of a task for the worker itself, so also after its handler has stopped.

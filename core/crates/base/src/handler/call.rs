@@ -17,7 +17,7 @@ use crate::time::Instant;
 #[derive(Clone, Debug)]
 pub struct Call<W> {
     runtime: Arc<Runtime<W>>,
-    id: CallId,
+    pub(super) id: CallId,
     is_cooperative: bool,
     pub cancellation: Cancellation,
 }
@@ -68,7 +68,7 @@ impl<W: Work> Call<W> {
     /// For how long the lease that it began under holds without a renewal; `None` if that never ends.
     #[must_use]
     pub fn lease_left(&self) -> Option<Duration> {
-        self.runtime.lease.read(|rules, now| {
+        self.cancellation.lease.read(|rules, now| {
             let is_same_term = rules.term(now) == self.cancellation.term;
             Duration::from_millis(if is_same_term { rules.until().saturating_sub(now) } else { 0 })
         })

@@ -38,6 +38,10 @@ impl<W: Work> Runtime<W> {
     /// Starts at most `most` calls; `None` at the end. `take` gets the free room, and may fill it with work that no task waits for.
     pub fn fetch(&self, most: usize, take: impl FnOnce(usize) -> Vec<(Terms, W)>) -> Option<Fetched<W>> {
         self.turn(|state| {
+            // After a pause of the process, the language may be here before the timers of the leases.
+            for position in 0..state.leases.len() {
+                state.check_lease(position);
+            }
             if state.asked.take().is_some() {
                 self.fetches.notify_waiters();
             }

@@ -4,6 +4,7 @@
 
 mod call;
 mod foreign;
+mod leases;
 mod quarantine;
 mod runtime;
 

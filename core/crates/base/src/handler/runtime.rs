@@ -9,6 +9,7 @@ use parking_lot::Mutex;
 use ponos_model::call::{CallId, Calls, CancelLevel, Now, Stage, Status, StopReason};
 use tokio::sync::{Notify, watch};
 
+use super::leases::KnownLease;
 use super::{End, TARGET, Work};
 use crate::lease::Lease;
 use crate::time::{self, Instant};
@@ -62,6 +63,8 @@ pub struct Entry<W> {
     told: Option<CancelLevel>,
     pub(super) began: Duration,
     pub(super) end: Option<End>,
+    /// The position of its [further lease](super::leases), if it has one.
+    pub(super) lease: Option<usize>,
 }
 
 impl<W: Work> Entry<W> {
@@ -70,13 +73,14 @@ impl<W: Work> Entry<W> {
     }
 
     pub(super) const fn new(work: Option<W>, status: Option<watch::Sender<Status>>) -> Self {
-        Self { work, status, number: None, told: None, began: Duration::ZERO, end: None }
+        Self { work, status, number: None, told: None, began: Duration::ZERO, end: None, lease: None }
     }
 }
 
 #[derive(Debug)]
 pub(super) struct State<W> {
     pub(super) calls: Calls<Entry<W>>,
+    pub(super) leases: Vec<KnownLease>,
     /// The calls that the language has, by their numbers.
     pub(super) fetched: HashMap<u64, CallId>,
     pub(super) next_number: u64,
@@ -94,6 +98,7 @@ impl<W: Work> Runtime<W> {
     pub fn new(host: Host, concurrency: usize, lease: Arc<Lease>) -> Arc<Self> {
         let state = Mutex::new(State {
             calls: Calls::new(concurrency),
+            leases: Vec::new(),
             fetched: HashMap::default(),
             next_number: 0,
             cancels: Vec::new(),

@@ -54,6 +54,8 @@ metrics! {
     UNREADABLE: gauge objects_unreadable;
     /// Primaries of a Cluster that do not answer. Their objects have no series.
     UNREACHABLE: gauge shards_unreachable;
+    /// 1 for a pool or stream of which a part does not answer. It has no other series meanwhile.
+    PART_MISSING: gauge part_missing;
     /// Tasks by state.
     TASKS: gauge tasks;
     /// Tasks of a tenant that wait or run.

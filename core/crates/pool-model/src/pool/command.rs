@@ -6,7 +6,7 @@ use bytes::Bytes;
 use smol_str::SmolStr;
 
 use super::checkpoint::Stored;
-use super::records::{Inbox, Member, Settings, State};
+use super::records::{Account, Inbox, Member, Settings, State};
 use super::retention::Retention;
 use super::store::Table;
 use super::wire::{codes, structs, tagged};
@@ -96,6 +96,10 @@ tagged! {
         LimitArchive(u64) = 38,
         /// Sets the kind of the tasks that follow the deaths of a kind; an empty one ends that.
         OnDead((SmolStr, SmolStr)) = 39,
+        /// Stores this encoded [`Directory`](super::parts::Directory), unless there is a pool.
+        CreateDirectory(Bytes) = 40,
+        /// Changes this part's share of a limit.
+        Grant(Grant) = 41,
     }
 }
 
@@ -354,7 +358,7 @@ structs! {
         pub signals: Vec<TaskId>,
         /// Open tasks that nobody has completed in time: it has to fail them.
         pub overdue: Vec<TaskId>,
-        /// The keys of schedules that it has to tick.
+        /// The keys of schedules that it has to tick, and of the [demands](super::keys::demand) that it has to balance.
         pub schedules: Vec<Bytes>,
         /// Tasks that were given up in this call, or left out because their record is unreadable.
         pub given_up: Vec<TaskId>,
@@ -378,6 +382,22 @@ structs! {
         pub next: u64,
         /// How many dead letters were dropped.
         pub dropped: u32,
+    }
+
+    /// See [`Command::Grant`], and [`grant`](super::parts::grant).
+    pub struct Grant {
+        /// The name of the limit.
+        pub name: Bytes,
+        /// The ledger that must still be stored; empty for none.
+        pub expected: Bytes,
+        /// The highest numbers that the limit's account may have.
+        pub ceiling: Account,
+        /// The new ledger; empty to delete it.
+        pub ledger: Bytes,
+        /// The new row of the limit, as for [`Command::Limit`].
+        pub row: Bytes,
+        /// The new [`Account::next`]; 0 to keep it.
+        pub next: u64,
     }
 
     /// See [`Command::Write`].
@@ -632,6 +652,18 @@ tagged! {
         Changed(TaskId) = 5,
         /// To one worker, in place of a wake-up. The machine itself never sends this.
         Pushed(Box<Pushed>) = 6,
+    }
+}
+
+impl Grant {
+    /// Whether its conditions hold.
+    #[must_use]
+    pub fn applies_to(&self, ledger: &[u8], account: &Account) -> bool {
+        let Account { waiting, running, next } = self.ceiling;
+        self.expected == ledger
+            && account.waiting <= waiting
+            && account.running <= running
+            && account.next <= next
     }
 }
 

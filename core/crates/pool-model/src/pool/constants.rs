@@ -73,6 +73,11 @@ constants! {
     /// How many workers may die under a task, unless it says otherwise.
     DEFAULT_CRASHES: u32 = 5;
 
+    /// The last byte of a limit's row that is a grant.
+    GRANT_MARK: u8 = 0xff;
+    /// The size of its pace, with that byte.
+    PACE_FIELD_BYTES: u32 = 10;
+
     // Only the script has these. They change its speed, and not its results.
 
     /// The most tasks that the fast path adds in one call.

@@ -144,6 +144,10 @@ named! {
     failing = letter::FAILING;
     /// The record with the [`OnDead`](super::origin::OnDead) of a kind.
     on_dead = letter::ON_DEAD;
+    /// The record with the [`Ledger`](super::parts::grant::Ledger) of the limit with this name.
+    ledger = letter::LEDGER;
+    /// The record with the [`Demand`](super::parts::grant::Demand) of the limit with this name.
+    demand = letter::DEMAND;
 }
 
 /// The record of the [`Archived`](super::archive::Archived) task that has ended at this stamp.
@@ -405,6 +409,8 @@ pub mod part {
 pub enum Timer {
     /// The ready tasks of a tenant follow it to its group.
     Regroup = b'A',
+    /// A worker is asked to balance the grants of a limit.
+    Balance = b'B',
     /// Dead letters get their tasks of `on_dead`.
     DeadLetters = b'D',
     /// The archive is trimmed.
@@ -431,6 +437,7 @@ pub enum Timer {
 
 super::wire::codes!(Timer {
     Regroup,
+    Balance,
     DeadLetters,
     Archive,
     Deadline,

@@ -18,6 +18,7 @@ mod dead_letters;
 mod ends;
 mod followers;
 mod fronts;
+mod grants;
 mod import;
 mod limits;
 mod mailbox;
@@ -46,7 +47,7 @@ use super::keys::{self, Fields, Key, Timer};
 use super::records::{Extension, Header, Session, State, Task};
 use super::store::{Store, Table};
 use super::wire::Wire;
-use super::{BASE_FORMAT, FORMAT, NEVER, WorkerId};
+use super::{BASE_FORMAT, DIRECTORY_FORMAT, FORMAT, NEVER, WorkerId};
 
 /// How long after a write of 0.2.0 a call may shut that release out, if it cannot work without format 4.
 pub const UPGRADE_DELAY_MS: u64 = 60_000;
@@ -155,7 +156,9 @@ struct Machine<'a> {
 impl Machine<'_> {
     fn run(&mut self, command: &Command) -> Reply {
         match command {
+            _ if self.header.format == DIRECTORY_FORMAT => Reply::Unreadable(DIRECTORY_FORMAT),
             Command::Open(open) => self.open(open),
+            Command::CreateDirectory(directory) => self.create_directory(directory),
             _ if self.header.format == 0 => Reply::Closed(()),
             Command::Import(import) => {
                 // It may write accounts itself.
@@ -202,6 +205,7 @@ impl Machine<'_> {
             Command::Notify(notify) => self.post_to_mailbox(notify),
             Command::LimitArchive(limit) => self.limit_archive(*limit),
             Command::OnDead((kind, follower)) => self.set_on_dead(kind, follower),
+            Command::Grant(grant) => self.set_grant(grant),
             Command::Report(report) => self.report(report),
         }
     }
@@ -222,6 +226,15 @@ impl Machine<'_> {
             self.header.format = FORMAT;
         }
         self.header.format == FORMAT
+    }
+
+    fn create_directory(&mut self, directory: &Bytes) -> Reply {
+        if self.header.format != 0 {
+            return CONFLICT;
+        }
+        self.header.format = DIRECTORY_FORMAT;
+        self.put(keys::SETTINGS, directory.clone());
+        DONE
     }
 
     fn open(&mut self, open: &Open) -> Reply {

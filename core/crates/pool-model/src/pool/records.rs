@@ -186,6 +186,12 @@ impl Spec {
         self.unique.strip_suffix(&*self.kind)?.strip_suffix(KIND_SEPARATOR)
     }
 
+    /// The unique name that its caller has given.
+    #[must_use]
+    pub fn given_unique_name(&self) -> Option<&str> {
+        (self.hold != Hold::None).then(|| self.bound_name().unwrap_or(&self.unique))
+    }
+
     /// The key that its caller has given.
     #[must_use]
     pub fn given_key(&self) -> Option<&str> {

@@ -31,6 +31,14 @@ pub fn id(tenant: &str, name: &str) -> TaskId {
     }
 }
 
+/// The tenant and the name in an [`id`].
+#[must_use]
+pub fn split_id(id: &str) -> (String, &str) {
+    let (prefix, name) = id.split_once('.').unwrap_or_default();
+    let tenant = prefix.strip_prefix("t:").unwrap_or_default();
+    (tenant.replace("%2E", ".").replace("%25", "%"), name)
+}
+
 /// Whether a text has the form of an id.
 #[must_use]
 pub fn is_id(text: &str) -> bool {

@@ -9,12 +9,13 @@ use ponos_model::hash;
 use smol_str::{SmolStr, format_smolstr};
 
 use super::command::{
-    Accept, Add, Claim, Command, Declare, End, Ending, Import, Leave, OnTaken, Open, Post, Receive, Report,
-    Resume, Row, Sync, Tick, Write,
+    Accept, Add, Claim, Command, Declare, End, Ending, Grant, Import, Leave, OnTaken, Open, Post, Receive,
+    Report, Resume, Row, Sync, Tick, Write,
 };
 use super::keys::{self, Fields, part};
+use super::parts::grant::Pace;
 use super::records::{
-    Bounds, Head, Header, Hold, InBatch, Inbox, Member, Routing, SUSPECTS, Schedule, Served, Session,
+    Account, Bounds, Head, Header, Hold, InBatch, Inbox, Member, Routing, SUSPECTS, Schedule, Served, Session,
 };
 use super::records::{OWN_ID, Settings, Spec, State, Task};
 use super::retention::{Keep, Retention};
@@ -346,8 +347,26 @@ impl Traffic {
                 Bounds { running: NEVER, waiting: 500, ..Bounds::default() }.encode(),
             )),
             1..4 => Command::Limit((self.pick(&names).into(), Bytes::new())),
+            4..6 => {
+                let name = self.pick(&names[..3]);
+                self.grant(name, &bounds)
+            }
             _ => Command::Limit((self.pick(&names).into(), bounds.encode())),
         }
+    }
+
+    fn grant(&mut self, name: keys::Key, bounds: &Bounds) -> Command {
+        let pace = Pace { period: self.pick(&[0, 100]), phase: 30, is_yielding: self.one_in(3) };
+        let stored = self.store.get(Table::Records, &keys::ledger(&name));
+        let [waiting, running, next] = [(); 3].map(|()| if self.one_in(6) { 1 } else { 2 * NEVER });
+        Command::Grant(Grant {
+            name: name.into(),
+            expected: stored.filter(|_| !self.one_in(8)).unwrap_or_default(),
+            ceiling: Account { waiting, running, next },
+            ledger: self.pick(&["", "first", "second"]).into(),
+            row: if self.one_in(6) { Bytes::new() } else { pace.behind(&bounds.encode()) },
+            next: self.pick(&[0, 7]),
+        })
     }
 
     fn for_resident(&mut self) -> Command {

@@ -20,6 +20,8 @@ use super::{NEVER, WorkerId, keys};
 /// A limit that applies to the task.
 #[derive(Clone, Debug, Default)]
 pub struct LimitFacts {
+    /// The tasks that it counts in the other parts of the pool, if they were read.
+    pub elsewhere: Account,
     /// Its name in the store.
     pub name: keys::Key,
     /// The limit as it was set.
@@ -409,8 +411,11 @@ impl LimitFacts {
     }
 
     fn if_full(&self, facts: &Facts) -> Option<Why> {
-        let (name, running) = (self.name(), self.account.running);
-        let most = self.limit.running.filter(|most| running >= *most)?;
+        let (name, running) = (self.name(), self.account.running + self.elsewhere.running);
+        let most = self.limit.running?;
+        if running < most {
+            return self.if_grant_is_full(most);
+        }
         let reason = format!("{name} may run {most} at once, and runs {running}");
         let why =
             self.why(WaitCause::RunningLimit, reason, format!("wait, or raise the running limit of {name}"));
@@ -421,9 +426,26 @@ impl LimitFacts {
         })
     }
 
+    fn if_grant_is_full(&self, most: u64) -> Option<Why> {
+        let grant = self.bounds.as_ref()?.running;
+        // A part without a share of the rate has a grant of 0 too.
+        if self.account.running < grant || (grant == 0 && self.limit.rate.is_some()) {
+            return None;
+        }
+        let name = self.name();
+        let reason = format!(
+            "{name} may run {most} at once, and other parts of the pool hold {} of those places",
+            most.saturating_sub(grant)
+        );
+        let why =
+            self.why(WaitCause::RunningLimit, reason, format!("wait, or raise the running limit of {name}"));
+        Some(why.counting(None, Some(most as usize)))
+    }
+
     /// A rate allows a start for a moment, again and again. If workers have room, it is still the cause then.
     fn if_throttled(&self, now: u64, has_room: bool) -> Option<Why> {
-        let (name, rate, waiting) = (self.name(), self.limit.rate?, self.account.waiting);
+        let (name, rate, waiting) =
+            (self.name(), self.limit.rate?, self.account.waiting + self.elsewhere.waiting);
         let next = self.account.next.saturating_sub(self.bounds.as_ref()?.tolerance).div_ceil(1_000);
         let reason =
             format!("{name} may start {} in {}, and has {waiting} waiting", rate.count, rounded(rate.per));

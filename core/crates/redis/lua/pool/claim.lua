@@ -107,7 +107,7 @@ local function start(task, worker)
   local time = task.for_key > 0 and blocked(account(key_limit_of(task)))
   if time then
     set_state(task, <State.Held>, task.at)
-    return retry_at(key_limit_of(task), time)
+    return wait_for_limit(key_limit_of(task), time)
   end
   task.fence, task.starts = stamp(), min(task.starts + 1, <U32_MAX>)
   set_state(task, <State.Running>, now, worker)

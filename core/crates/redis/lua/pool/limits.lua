@@ -33,6 +33,7 @@ local function release(limit)
   local each, most = account(limit), <MAX_RELEASED_ENTRIES>
   if is_key and each.bounds then most = max(2, min(each.bounds.interval > 0 and 0 or each.bounds.running - each.running, most)) end
   local entries, time = range(prefix, most), blocked(each)
+  if byte(each.limit or '', -1) == <GRANT_MARK> then machine.note_demand(limit, time and #entries > 0, true) end
   if time then return retry_at(limit, #entries == 0 and <NEVER> or time) end
   for _, entry in ipairs(entries) do
     local subject = sub(entry, #prefix + <Offset.BEHIND_U64>)
@@ -54,9 +55,14 @@ local function release_freed()
   return limits
 end
 
+local function wait_for_limit(limit, time)
+  if byte(account(limit).limit or '', -1) == <GRANT_MARK> then machine.note_demand(limit, true, false) end
+  retry_at(limit, time)
+end
+
 local function hold(limit, time, turn, subject)
   insert('<Key.HOLDS>' .. name(limit) .. number(turn) .. subject)
-  retry_at(limit, time)
+  wait_for_limit(limit, time)
 end
 
 commands[<Command.Limit>] = function(command)
@@ -72,4 +78,4 @@ commands[<Command.Limit>] = function(command)
   return '<Reply.Done>'
 end
 
---#export blocked retry_at release_freed hold
+--#export blocked wait_for_limit release_freed hold

@@ -75,9 +75,10 @@ end
 if is_write and header.format == <BASE_FORMAT> and get('<History.KEY>') ~= get('<History.COPY>') then commands[<Command.OldWrite>]() end
 for at = 3, #ARGV do
   local kind = byte(ARGV[at])
-  local is_closed = kind ~= <Command.Open>
+  local is_closed = kind ~= <Command.Open> and kind ~= <Command.CreateDirectory>
     and (header.format == 0 or (header.migrating == 1 and kind ~= <Command.Import> and kind ~= <Command.Migrated>))
   replies[at - 2] = refusal or is_closed and '<Reply.Closed>' or commands[kind](ARGV[at])
+  if header.format == <DIRECTORY_FORMAT> then refusal = pack('<Layout.TAG_AND_BYTE>', <Reply.Unreadable>, <DIRECTORY_FORMAT>) end
 end
 if not is_readable() then return replies end
 release_freed()

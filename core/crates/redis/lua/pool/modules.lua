@@ -61,6 +61,7 @@ local lazy_modules = {
   --#lazy pool/compensation.lua
   --#lazy pool/dead_letters.lua
   --#lazy pool/mailbox.lua
+  --#lazy pool/grants.lua
 }
 
 -- A function that is missing is in a module that has not run yet. The index has that module's position as one byte

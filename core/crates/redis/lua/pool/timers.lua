@@ -23,6 +23,8 @@ end
 local function fire(timer, subject)
   if timer == '<Timer.Deadline>' then
     expire(subject)
+  elseif timer == '<Timer.Balance>' then
+    machine.ask_for_balance(subject)
   elseif timer == '<Timer.Archive>' then
     machine.trim_archive()
     return <PAGE_ENTRIES>

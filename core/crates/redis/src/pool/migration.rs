@@ -15,7 +15,7 @@ use ponos_pool_model::pool::format2::{Cells, Migration};
 use ponos_pool_model::pool::history::Mark;
 use ponos_pool_model::pool::records::{Header, Settings};
 use ponos_pool_model::pool::wire::Wire;
-use ponos_pool_model::pool::{BASE_FORMAT, FORMAT, SlotId, keys};
+use ponos_pool_model::pool::{BASE_FORMAT, DIRECTORY_FORMAT, FORMAT, SlotId, keys};
 use ponos_store::records::export::KeyType;
 
 use super::{RedisPool, bytes};
@@ -105,6 +105,9 @@ impl Opening<'_> {
     pub(super) async fn open(self, wanted: Settings) -> Result<Settings> {
         let stored = self.call(self.pool.get(&[keys::HEADER.to_vec(), keys::SETTINGS.to_vec()])).await?;
         let [header, settings] = stored.try_into().map_err(|_| unexpected_reply())?;
+        if header.as_ref().is_some_and(|header| header.starts_with(&[DIRECTORY_FORMAT])) {
+            return Err(unreadable(DIRECTORY_FORMAT.into()));
+        }
         let is_stored = header.is_some();
         // A pool that is ready opens without a write, so also while the server takes none.
         let is_ready = header

@@ -9,6 +9,7 @@ use bytes::Bytes;
 use ponos_model::error::Error;
 use ponos_model::map::op::Op;
 use ponos_model::map::txn::Write;
+use ponos_model::parts::Part;
 use ponos_model::policy::Policy;
 use ponos_model::stream::group::{self, ConsumerId, Edit};
 use ponos_model::stream::log::{self, Publish, Retention};
@@ -182,7 +183,10 @@ impl Command {
                 object,
                 StreamCommand::Publish(..) | StreamCommand::Purge | StreamCommand::Destroy,
             ) => {
-                vec![object.clone()]
+                // A request names the whole pool or stream, and finds its part when it is applied.
+                let owner = Part::of_scope(object.scope()).map(|(owner, _)| owner);
+                let whole = owner.map(|owner| Object::new(owner, object.kind(), object.name(), ""));
+                whole.into_iter().chain([object.clone()]).collect()
             }
             Self::Step(step, _) => step
                 .publishes
@@ -191,6 +195,12 @@ impl Command {
                 .collect(),
             _ => Vec::new(),
         }
+    }
+
+    /// Whether it changes a part of a pool.
+    #[must_use]
+    pub fn is_for_pool_part(&self) -> bool {
+        matches!(self, Self::Pool(object, _) if Part::of_scope(object.scope()).is_some())
     }
 
     /// Whether it is the heartbeat of a worker or a consumer.

@@ -94,7 +94,7 @@ fn or_empty(tx: &Transaction<'_>, object: &Object) -> Result<Pool> {
 pub(super) fn apply(tx: &mut Transaction<'_>, object: &Object, command: &Command) -> Result<Reply> {
     let pool = match (Pool::find(tx, object)?, command) {
         (Some(pool), _) => pool,
-        (None, Command::Open(_)) => {
+        (None, Command::Open(_) | Command::CreateDirectory(_)) => {
             let pool = Pool::create(tx, object);
             pool.save(tx, object);
             pool

@@ -10,12 +10,14 @@ use bytes::Bytes;
 use ponos_model::error::{Error, Result, quoted};
 use ponos_model::name;
 use ponos_model::op_id::OpId;
+use ponos_model::parts::Part;
 use ponos_model::policy::Policy;
 use ponos_model::stream::log::{Item, KEEP_ALL, Retention, WhenBehind};
 use ponos_model::stream::record::{Draft, MAX_HEADER, MAX_HEADERS, MAX_KEY, Record};
 use ponos_model::stream::topic;
 use ponos_pool_model::pool::assign::slot_of;
 use ponos_pool_model::pool::command::{Add, Command, Reply, Signal};
+use ponos_pool_model::pool::parts::Directory;
 use ponos_pool_model::pool::records::{OWN_ID, Routing, Settings, Spec};
 use ponos_pool_model::pool::retry::Retry;
 use ponos_pool_model::pool::store::Table;
@@ -189,6 +191,14 @@ fn enqueue(tx: &mut Transaction<'_>, request: &Request) -> Result<()> {
     if !is_one_task(&add) {
         return Err(unreadable());
     }
+    let object = match directory(tx, &object)? {
+        Some(directory) => {
+            let spec = Spec::decode(add.spec.clone()).unwrap_or_default();
+            let by_id = directory.part_of_id(&add.tasks[0].0).0;
+            part_of(&object, &directory, directory.home_of(&spec).map_or(by_id, |home| directory.part(home)))
+        }
+        None => object,
+    };
     match pool::admit(tx, &object, &add)? {
         Reply::Done(()) | Reply::Existing(_) => Ok(()),
         Reply::Closed(()) => Err(no_pool()),
@@ -197,6 +207,29 @@ fn enqueue(tx: &mut Transaction<'_>, request: &Request) -> Result<()> {
         }
         _ => Err(unreadable()),
     }
+}
+
+fn directory(tx: &Transaction<'_>, pool: &Object) -> Result<Option<Directory>> {
+    let records = pool::rows(tx, pool, Table::Records, &[keys::HEADER.to_vec(), keys::SETTINGS.to_vec()])?;
+    Ok(Directory::of_records(records[0].clone(), records[1].clone()))
+}
+
+fn part_of(pool: &Object, directory: &Directory, index: usize) -> Object {
+    let part = Part { index, count: directory.count() };
+    Object::new(&part.scope(pool.scope()), Kind::Pool, pool.name(), "")
+}
+
+/// The pool itself, or its part that has this task.
+fn holder_of(tx: &Transaction<'_>, pool: Object, id: &str) -> Result<Object> {
+    let Some(directory) = directory(tx, &pool)? else { return Ok(pool) };
+    let (likeliest, _) = directory.part_of_id(id);
+    for index in std::iter::once(likeliest).chain(0..directory.count()) {
+        let part = part_of(&pool, &directory, index);
+        if pool::rows(tx, &part, Table::Records, &[keys::head(id)])?[0].is_some() {
+            return Ok(part);
+        }
+    }
+    Ok(part_of(&pool, &directory, likeliest))
 }
 
 fn is_one_task(add: &Add) -> bool {
@@ -294,7 +327,8 @@ fn signal(tx: &mut Transaction<'_>, number: u64, request: &Request) -> Result<()
         name: request.text("signal").into(),
         value: request.data.clone(),
     };
-    let reason = match pool::apply(tx, &request.object(Kind::Pool, "")?, &Command::Signal(signal))? {
+    let holder = holder_of(tx, request.object(Kind::Pool, "")?, &signal.id)?;
+    let reason = match pool::apply(tx, &holder, &Command::Signal(signal))? {
         Reply::Done(()) | Reply::Existing(_) => return Ok(()),
         Reply::Closed(()) => return Err(no_pool()),
         Reply::NotFound(()) => "there is no such task (any more)",

@@ -14,6 +14,7 @@ letters! {
     ARCHIVED = b'J';
     ASSIGNMENT = b'a';
     BODY = b'b';
+    DEMAND = b'Z';
     FAILING = b'E';
     FOLLOWERS = b'f';
     GROUP_LANE = b'g';
@@ -23,6 +24,7 @@ letters! {
     KEY_LIMIT = b'y';
     KIND_LIMIT = b'k';
     KIND_ROUTES = b'k';
+    LEDGER = b'Q';
     MERGED = b'm';
     MERGED_ID = b'D';
     ON_DEAD = b'U';

@@ -185,7 +185,7 @@ impl Machine<'_> {
             self.make_ready(&mut task, rank);
         } else if let Some((until, key_limit)) = blocking {
             self.set_state(&mut task, State::Held, rank, 0);
-            self.retry_at(&key_limit, until);
+            self.wait_for_limit(&key_limit, until);
         } else {
             (task.head.fence, task.head.starts) = (self.stamp(), task.head.starts.saturating_add(1));
             self.set_state(&mut task, State::Running, self.now, worker);

@@ -77,7 +77,7 @@ impl Machine<'_> {
     }
 
     /// Makes sure that a limit is looked at again when it stops blocking.
-    pub(super) fn retry_at(&mut self, name: &[u8], until: u64) {
+    fn retry_at(&mut self, name: &[u8], until: u64) {
         if until < NEVER {
             self.set_timer(until, Timer::Limit, name);
         }
@@ -121,7 +121,9 @@ impl Machine<'_> {
             room.clamp(2, MAX_RELEASED_ENTRIES as u64) as usize
         });
         let entries = self.page(&prefix, most);
-        if let Some(until) = self.blocked(name) {
+        let blocked = self.blocked(name);
+        self.note_demand(name, blocked.is_some() && !entries.is_empty(), true);
+        if let Some(until) = blocked {
             return self.retry_at(name, if entries.is_empty() { NEVER } else { until });
         }
         for entry in &entries {
@@ -157,6 +159,11 @@ impl Machine<'_> {
 
     pub(super) fn hold(&mut self, limit: &[u8], until: u64, turn: u64, subject: &[u8]) {
         self.store.insert(keys::holds(limit).number(turn).then(subject));
+        self.wait_for_limit(limit, until);
+    }
+
+    pub(super) fn wait_for_limit(&mut self, limit: &[u8], until: u64) {
+        self.note_demand(limit, true, false);
         self.retry_at(limit, until);
     }
 }

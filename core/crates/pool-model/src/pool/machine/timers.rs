@@ -50,6 +50,7 @@ impl Machine<'_> {
     fn fire(&mut self, timer: Timer, subject: &[u8]) -> usize {
         let now = self.now;
         match timer {
+            Timer::Balance => self.ask_for_balance(subject),
             Timer::Deadline => self.expire(subject),
             Timer::Archive => self.trim_archive(),
             Timer::DeadLetters => _ = self.follow_dead_letters(),

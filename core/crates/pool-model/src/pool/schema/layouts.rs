@@ -10,6 +10,7 @@ use crate::pool::command::{
     Resume, Row, Signal, Swept, Sync, Synced, Tick, Write,
 };
 use crate::pool::origin::{DeadLetter, OnDead, Origin};
+use crate::pool::parts::grant::{Demand, Pace};
 use crate::pool::records::{
     Account, AgeCursor, Bounds, Extension, Head, Header, Holder, Inbox, Line, Member, Merged, Queue,
     Retention, Schedule, Seat, Served, Session, Settings, Share, Spec,
@@ -34,7 +35,7 @@ pub(super) fn all() -> Vec<(String, Value)> {
     let mut layouts = Vec::from(records! {
         Account AgeCursor Bounds Checkpoint Extension Failure Head Header Holder Inbox Line Member Merged Queue Retention
         Restart Schedule Seat Seen Served Session Settings Share Spec Summary Tally
-        Archive Archived DeadLetter OnDead Origin StepFailure
+        Archive Archived DeadLetter OnDead Origin StepFailure Demand Pace
         Accept Add Claim Declare End Leave Open Post Receive Record Report Resume Row Signal Swept Sync Synced Tick Write
     });
     let arguments = Command::fields().into_iter().filter(|(name, _)| !UNSUPPORTED_ARGUMENTS.contains(name));

@@ -62,6 +62,7 @@ const BYTE_STRINGS: &[Group<&[u8]>] = &[
 /// Those that other crates use too. The others are in `constants.rs`.
 const PUBLIC_NUMBERS: &[(&str, u64)] = &[
     ("BASE_FORMAT", pool::BASE_FORMAT as u64),
+    ("DIRECTORY_FORMAT", pool::DIRECTORY_FORMAT as u64),
     ("FORMAT", pool::FORMAT as u64),
     ("FEW_CLASSES", machine::FEW_CLASSES as u64),
     ("LOG_BYTES", log::LOG_BYTES as u64),

@@ -1,0 +1,69 @@
+//! The machine's side of [grants](crate::pool::parts::grant): it stores them, and asks a worker for more while one blocks tasks.
+
+use super::super::command::Grant;
+use super::super::keys::{self, Timer};
+use super::super::parts::grant::{Demand, Pace};
+use super::super::records::Account;
+use super::super::wire::Wire;
+use super::{CONFLICT, Machine, Reply, Table};
+
+impl Machine<'_> {
+    pub(super) fn set_grant(&mut self, grant: &Grant) -> Reply {
+        let key = keys::ledger(&grant.name);
+        let account = self.account(&grant.name);
+        if !grant.applies_to(&self.get(&key).unwrap_or_default(), &account) {
+            return CONFLICT;
+        }
+        self.store.set(Table::Records, &key, Some(grant.ledger.clone()).filter(|ledger| !ledger.is_empty()));
+        if grant.row.is_empty() {
+            self.delete(&keys::demand(&grant.name));
+        }
+        if grant.next > 0 {
+            self.set_account(grant.name.to_vec(), Account { next: grant.next, ..account });
+        }
+        self.set_limit(&grant.name, &grant.row)
+    }
+
+    fn pace(&self, name: &[u8]) -> Option<Pace> {
+        Pace::of_row(&self.store.get(Table::Limits, name)?)
+    }
+
+    fn save_demand(&mut self, name: &[u8], demand: &Demand) {
+        self.store.set(
+            Table::Records,
+            &keys::demand(name),
+            (*demand != Demand::default()).then(|| demand.encode()),
+        );
+    }
+
+    /// Notes whether a limit blocks tasks, if it is a grant. `is_freed` says that a task may have ended.
+    pub(super) fn note_demand(&mut self, name: &[u8], is_blocked: bool, is_freed: bool) {
+        let Some(pace) = self.pace(name) else { return };
+        let mut demand: Demand = self.record(&keys::demand(name)).unwrap_or_default();
+        demand.is_blocked = is_blocked && !self.is_paused(name);
+        if (demand.is_blocked && pace.period > 0 && !demand.has_timer) || (is_freed && pace.is_yielding) {
+            demand.has_timer = true;
+            self.set_timer(self.now, Timer::Balance, name);
+        }
+        self.save_demand(name, &demand);
+    }
+
+    pub(super) fn ask_for_balance(&mut self, name: &[u8]) {
+        let pace = self.pace(name).unwrap_or_default();
+        let mut demand: Demand = self.record(&keys::demand(name)).unwrap_or_default();
+        demand.has_timer = demand.is_blocked && pace.period > 0;
+        if demand.has_timer || pace.is_yielding {
+            self.synced.schedules.push(keys::demand(name).into());
+        }
+        if demand.has_timer {
+            // On a grid, so that the limits of a part share their reads, and two timers of one limit become one.
+            let period = u64::from(pace.period);
+            self.set_timer(
+                self.now + period - (self.now + u64::from(pace.phase)) % period,
+                Timer::Balance,
+                name,
+            );
+        }
+        self.save_demand(name, &demand);
+    }
+}

@@ -1,0 +1,305 @@
+//! Balancing of [grants](super::grant): from a reading of the parts to the next write for each.
+//!
+//! Guarantees: the grants of a limit never add up to more than the limit, however old a reading is and however many clients balance
+//! at once. Parts that are blocked get equal shares, and take turns if there are fewer units than such parts.
+//! Relies on: a write is refused if the ledger has changed, and an account is read before its ledger.
+
+mod targets;
+
+use bytes::Bytes;
+use ponos_model::parts::index_of;
+
+use super::grant::{Ledger, RATE, RUNNING, Units, WAITING, Whole};
+use crate::pool::command::Grant;
+use crate::pool::records::Account;
+use crate::pool::wire::Wire;
+
+/// Above each number of an account, and still exact in a script.
+const NO_CEILING: u64 = 1 << 53;
+const ANY_ACCOUNT: Account = Account { waiting: NO_CEILING, running: NO_CEILING, next: NO_CEILING };
+
+/// The state of one limit in one part.
+#[derive(Clone, Debug, Default)]
+pub struct Reading {
+    /// Its counts.
+    pub account: Account,
+    /// Its encoded [`Ledger`]; empty if it has none.
+    pub ledger: Bytes,
+    /// Whether its grant blocks tasks.
+    pub is_blocked: bool,
+    /// The number of tasks that the caller wants to add there.
+    pub arriving: u64,
+}
+
+/// The state of one limit in all parts.
+#[derive(Clone, Debug)]
+pub struct Survey {
+    /// The name of the limit.
+    pub name: Bytes,
+    /// `None` for a part that has not answered. It keeps its units.
+    pub parts: Vec<Option<Reading>>,
+    /// The engine's time in microseconds.
+    pub now: u64,
+    /// The expected time from the reading to a write, at most, in microseconds.
+    pub delay: u64,
+}
+
+/// Writes, each with the index of its part. They are independent of each other.
+pub type Writes = Vec<(usize, Grant)>;
+
+/// A part while its next ledger is worked out.
+struct Draft<'a> {
+    index: usize,
+    reading: &'a Reading,
+    before: Ledger,
+    ledger: Ledger,
+    /// The latest time that its account may have at the write, if its rate changes.
+    next_ceiling: u64,
+    /// That time with the units that it receives.
+    next: u64,
+}
+
+impl Survey {
+    fn ledgers(&self) -> impl Iterator<Item = (usize, &Reading, Option<Ledger>)> {
+        self.parts.iter().enumerate().filter_map(|(index, reading)| {
+            reading.as_ref().map(|reading| (index, reading, Ledger::decode(reading.ledger.clone())))
+        })
+    }
+
+    fn newest(&self) -> Option<(u64, Bytes)> {
+        self.ledgers().filter_map(|(.., ledger)| Some(ledger?.edition())).max()
+    }
+
+    fn is_complete(&self) -> bool {
+        self.parts.iter().all(Option::is_some)
+    }
+
+    /// The newest limit; empty if there is none.
+    #[must_use]
+    pub fn limit(&self) -> Bytes {
+        self.newest().unwrap_or_default().1
+    }
+
+    /// Whether all parts that have answered enforce the newest limit.
+    #[must_use]
+    pub fn is_in_force(&self) -> bool {
+        self.newest().is_none_or(|newest| self.install(&newest).is_empty())
+    }
+
+    /// Whether the whole limit lets the arriving tasks wait. A part that has not answered counts as empty.
+    #[must_use]
+    pub fn has_room(&self) -> bool {
+        let waiting: u64 = self.parts.iter().flatten().map(|part| part.account.waiting + part.arriving).sum();
+        Whole::of(&self.limit()).and_then(|whole| whole.units[WAITING]).is_none_or(|most| waiting <= most)
+    }
+
+    /// The first writes of a change to this limit. [`Survey::balance`] does the rest, in any client.
+    #[must_use]
+    pub fn change(&self, limit: Bytes) -> Writes {
+        let version = self.newest().map_or(0, |(version, _)| version + 1).max(self.now);
+        self.install(&(version, limit))
+    }
+
+    /// The next writes; none if the grants are as they should be.
+    #[must_use]
+    pub fn balance(&self) -> Writes {
+        let Some(newest) = self.newest() else { return Vec::new() };
+        let installs = self.install(&newest);
+        if !installs.is_empty() {
+            return installs;
+        }
+        let Some(whole) = Whole::of(&newest.1) else { return self.forget() };
+        let drafts =
+            self.ledgers().map(|(index, reading, ledger)| self.draft(&whole, index, reading, ledger));
+        let mut drafts: Vec<_> = drafts.collect();
+        receive(&mut drafts, self.now);
+        if !self.issue(&whole, &mut drafts) {
+            let targets = targets::of(&whole, &drafts, self.now);
+            give(&mut drafts, &targets);
+        }
+        drafts.into_iter().filter_map(|draft| self.finish(&whole, draft)).collect()
+    }
+
+    fn write(&self, reading: &Reading) -> Grant {
+        Grant {
+            name: self.name.clone(),
+            expected: reading.ledger.clone(),
+            ceiling: ANY_ACCOUNT,
+            ..Grant::default()
+        }
+    }
+
+    /// Gives each part that lacks this edition a ledger without units.
+    fn install(&self, edition: &(u64, Bytes)) -> Writes {
+        let (version, limit) = edition.clone();
+        let whole = Whole::of(&limit);
+        let empty = Ledger { version, limit, ..Ledger::default() };
+        let mut writes = Vec::new();
+        for (index, reading, ledger) in self.ledgers() {
+            if ledger.map_or(whole.is_some(), |ledger| ledger.edition() != *edition) {
+                let row = whole.as_ref().map(|whole| whole.row(&empty, index, self.parts.len()));
+                writes.push((
+                    index,
+                    Grant { ledger: empty.encode(), row: row.unwrap_or_default(), ..self.write(reading) },
+                ));
+            }
+        }
+        writes
+    }
+
+    /// Deletes the ledgers of a removed limit, once no part can bring it back.
+    fn forget(&self) -> Writes {
+        let stored = self.ledgers().filter(|(.., ledger)| ledger.is_some() && self.is_complete());
+        stored.map(|(index, reading, _)| (index, self.write(reading))).collect()
+    }
+
+    fn draft<'a>(
+        &self,
+        whole: &Whole,
+        index: usize,
+        reading: &'a Reading,
+        ledger: Option<Ledger>,
+    ) -> Draft<'a> {
+        let ledger = ledger.unwrap_or_default();
+        let interval = whole.bounds_of(&ledger).interval;
+        let is_in_use = reading.account.next + self.delay > self.now && whole.can_start(&ledger);
+        // At a high rate, more tasks start before the write. It would never succeed without a margin for them.
+        let has_margin = is_in_use && whole.units[RATE].is_some() && interval <= self.delay;
+        let next = reading.account.next.max(self.now) + if has_margin { self.delay + interval } else { 0 };
+        Draft { index, reading, before: ledger.clone(), ledger, next_ceiling: next, next }
+    }
+
+    /// Issues the units of a new limit, and returns whether it did. Tasks from before it get theirs first, so it waits until they fit.
+    fn issue(&self, whole: &Whole, drafts: &mut [Draft<'_>]) -> bool {
+        if !self.is_complete() {
+            return false;
+        }
+        let count = drafts.len();
+        let issuer = index_of(&self.name, count);
+        let mut has_issued = false;
+        for (sort, all) in whole.units.into_iter().enumerate() {
+            let Some(all) = all.filter(|all| *all > drafts[issuer].ledger.issued[sort]) else { continue };
+            if drafts[issuer].ledger.peers.iter().any(|peer| peer.given[sort] > 0) {
+                // They were issued before, and a failover has lost that write.
+                drafts[issuer].ledger.issued[sort] = all;
+                continue;
+            }
+            let Some(spare) = all.checked_sub(drafts.iter().map(|draft| draft.used(sort)).sum()) else {
+                continue;
+            };
+            has_issued = true;
+            drafts[issuer].ledger.issued[sort] = all;
+            if sort == RATE {
+                let latest = drafts.iter().map(|draft| draft.next).fold(0, u64::max);
+                drafts[issuer].next = latest.min(self.now + whole.refill_time());
+            }
+            for distance in 1..count {
+                let index = (issuer + distance) % count;
+                let share = spare.saturating_sub(distance as u64).div_ceil(count as u64);
+                let amount = drafts[index].used(sort) + share;
+                drafts[issuer].give(index, sort, amount);
+            }
+            if sort == RUNNING {
+                drafts[issuer].ledger.permits = drafts[issuer].ledger.held(RUNNING);
+            }
+        }
+        has_issued
+    }
+
+    fn finish(&self, whole: &Whole, draft: Draft<'_>) -> Option<(usize, Grant)> {
+        let Draft { index, reading, before, mut ledger, next_ceiling, next } = draft;
+        if ledger == before {
+            return None;
+        }
+        let given =
+            |ledger: &Ledger, sort: usize| ledger.peers.iter().map(|peer| peer.given[sort]).sum::<u64>();
+        let gives = |sort: usize| given(&ledger, sort) > given(&before, sort);
+        // Units that it gives away must still be unused at the write.
+        let ceiling =
+            |sort: usize, used: u64| if gives(sort) { ledger.held(sort).max(used) } else { NO_CEILING };
+        let mut write = self.write(reading);
+        write.ceiling.running = ceiling(RUNNING, reading.account.running);
+        write.ceiling.waiting = ceiling(WAITING, reading.account.waiting);
+        if gives(RATE) || ledger.held(RATE) != before.held(RATE) {
+            write.ceiling.next = next_ceiling;
+            write.next = next;
+        }
+        if whole.can_start(&ledger) != whole.can_start(&before) {
+            ledger.first_next = next;
+            ledger.since = next.saturating_sub(whole.bounds_of(&ledger).tolerance).max(self.now);
+        }
+        write.row = whole.row(&ledger, index, self.parts.len());
+        write.ledger = ledger.encode();
+        Some((index, write))
+    }
+}
+
+impl Draft<'_> {
+    /// The units that its tasks take, and that it therefore cannot give away.
+    const fn used(&self, sort: usize) -> u64 {
+        match sort {
+            RUNNING => self.reading.account.running,
+            WAITING => self.reading.account.waiting,
+            _ => 0,
+        }
+    }
+
+    fn give(&mut self, receiver: usize, sort: usize, amount: u64) {
+        if amount == 0 {
+            return;
+        }
+        self.ledger.peer(receiver).given[sort] += amount;
+        if sort == RATE {
+            self.ledger.given_next = self.ledger.given_next.max(self.next);
+        }
+    }
+}
+
+/// Lets each part take the units that were given to it.
+fn receive(drafts: &mut [Draft<'_>], now: u64) {
+    for position in 0..drafts.len() {
+        let other = drafts[position].index;
+        let Ledger { peers, given_next, .. } = drafts[position].before.clone();
+        for theirs in peers {
+            let Some(draft) = drafts.iter_mut().find(|draft| draft.index == theirs.part as usize) else {
+                continue;
+            };
+            let kept = draft.ledger.held(RATE);
+            let own = draft.ledger.peer(other);
+            let added = theirs.given[RATE].saturating_sub(own.received[RATE]);
+            for sort in [RUNNING, WAITING, RATE] {
+                own.received[sort] = own.received[sort].max(theirs.given[sort]);
+                // This mends a giver that has lost its write in a failover.
+                own.given[sort] = own.given[sort].max(theirs.received[sort]);
+            }
+            if added > 0 {
+                // Units bring their unused burst along, and no more.
+                let sum = u128::from(kept) * u128::from(draft.next)
+                    + u128::from(added) * u128::from(given_next.max(now));
+                draft.next = sum.div_ceil((kept + added).into()) as u64;
+            }
+        }
+    }
+}
+
+/// Moves unused units from the parts above their targets to those below.
+fn give(drafts: &mut [Draft<'_>], targets: &[Units]) {
+    for sort in [RUNNING, WAITING, RATE] {
+        let lack = |(draft, target): (&Draft<'_>, &Units)| {
+            (draft.index, target[sort].saturating_sub(draft.ledger.held(sort)))
+        };
+        let mut lacks: Vec<_> = drafts.iter().zip(targets).map(lack).collect();
+        for (draft, target) in drafts.iter_mut().zip(targets) {
+            let mut spare = draft.ledger.held(sort).saturating_sub(target[sort].max(draft.used(sort)));
+            for (receiver, lack) in &mut lacks {
+                let amount = spare.min(*lack);
+                draft.give(*receiver, sort, amount);
+                spare -= amount;
+                *lack -= amount;
+            }
+        }
+    }
+    for (draft, target) in drafts.iter_mut().zip(targets) {
+        draft.ledger.permits = draft.ledger.held(RUNNING).min(target[RUNNING]);
+    }
+}

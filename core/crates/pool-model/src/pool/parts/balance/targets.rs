@@ -1,0 +1,146 @@
+//! The number of units that each part should have. No guarantee of a limit depends on this file.
+
+use super::Draft;
+use crate::pool::parts::grant::{RATE, RUNNING, Units, WAITING, Whole};
+
+/// A part keeps a scarce unit for this long, so that the time of a transfer is a small loss.
+const TURN_MICROS: u64 = 250_000;
+
+/// If it has started no task yet, its workers are busy, and it keeps the unit for this long.
+const UNUSED_TURN_MICROS: u64 = 2_000_000;
+
+/// A part that has started a task within this time still uses its rate.
+const RECENT_START_MICROS: u64 = 100_000;
+
+/// The order in which parts get the units that cannot be divided evenly.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    InTurn,
+    WaitingSince(u64),
+    HoldingFor(u64),
+    Yielding,
+}
+
+/// The targets, in the order of the drafts.
+pub(super) fn of(whole: &Whole, drafts: &[Draft<'_>], now: u64) -> Vec<Units> {
+    let mut order: Vec<usize> = (0..drafts.len()).collect();
+    order.sort_by_key(|position| drafts[*position].rank(whole, now));
+    let ranked: Vec<_> = order.iter().map(|position| &drafts[*position]).collect();
+    let held = [RUNNING, WAITING, RATE]
+        .map(|sort| Vec::from_iter(ranked.iter().map(|draft| draft.ledger.held(sort))));
+    let mut shares = held.clone();
+    if ranked.iter().any(|draft| draft.reading.is_blocked) {
+        let served = served(whole, &ranked, now);
+        shares[RUNNING] = permits(&ranked, &held[RUNNING], &served);
+        let wants = ranked.iter().zip(&served).map(|(draft, is_served)| draft.wanted_rate(*is_served, now));
+        shares[RATE] = divide(&held[RATE], &wants.collect::<Vec<_>>(), &served);
+    }
+    let wants: Vec<_> = ranked.iter().map(|draft| draft.used(WAITING) + draft.reading.arriving).collect();
+    let is_short =
+        |(draft, want): (&&Draft<'_>, &u64)| draft.reading.arriving > 0 && *want > draft.ledger.held(WAITING);
+    let short: Vec<_> = ranked.iter().zip(&wants).map(is_short).collect();
+    if short.contains(&true) && wants.iter().sum::<u64>() <= held[WAITING].iter().sum() {
+        shares[WAITING] = divide(&held[WAITING], &wants, &short);
+    }
+    let mut targets = vec![Units::default(); drafts.len()];
+    for (rank, position) in order.into_iter().enumerate() {
+        targets[position] = shares.each_ref().map(|share| share[rank]);
+    }
+    targets
+}
+
+/// Chooses the parts that may start tasks now. A start needs a permit and a rate, so both go to the same parts.
+fn served(whole: &Whole, ranked: &[&Draft<'_>], now: u64) -> Vec<bool> {
+    let all_held =
+        |sort: usize| whole.units[sort].map(|_| ranked.iter().map(|draft| draft.ledger.held(sort)).sum());
+    let mut places: u64 = [RUNNING, RATE].into_iter().filter_map(all_held).min().unwrap_or(0);
+    let mut served = Vec::new();
+    for draft in ranked {
+        let is_served = places > 0 && (draft.reading.is_blocked || draft.has_unused_turn(whole, now));
+        places -= u64::from(is_served);
+        served.push(is_served);
+    }
+    served
+}
+
+fn permits(ranked: &[&Draft<'_>], held: &[u64], served: &[bool]) -> Vec<u64> {
+    let wants = ranked.iter().zip(served).map(|(draft, is_served)| draft.wanted_permits(*is_served));
+    let mut wants: Vec<_> = wants.collect();
+    let fair = divide(held, &wants, served);
+    // A task that should make way may run for days. So the other parts share the remaining permits meanwhile.
+    let is_pinned = |rank: usize| ranked[rank].is_yielding() && ranked[rank].used(RUNNING) > fair[rank];
+    let mut movable = held.to_vec();
+    for rank in (0..ranked.len()).filter(|rank| is_pinned(*rank)) {
+        movable[rank] = held[rank].saturating_sub(ranked[rank].used(RUNNING));
+        wants[rank] = 0;
+    }
+    let shares = divide(&movable, &wants, served);
+    (0..ranked.len()).map(|rank| if is_pinned(rank) { fair[rank] } else { shares[rank] }).collect()
+}
+
+/// Meets the wants as far as it can. The parts that are `growing` get half of the rest, and the other half stays where it is.
+fn divide(held: &[u64], wants: &[u64], growing: &[bool]) -> Vec<u64> {
+    let all: u64 = held.iter().sum();
+    let mut shares = vec![0; held.len()];
+    let rest = fill(&mut shares, wants, all);
+    let headroom: Vec<_> = growing.iter().map(|is_growing| if *is_growing { all } else { 0 }).collect();
+    let unwanted = fill(&mut shares, &headroom, rest / 2);
+    fill(&mut shares, held, rest.div_ceil(2) + unwanted);
+    shares
+}
+
+/// Adds `amount` evenly to the shares that are below their caps, the first ones first. Returns the amount that is left.
+fn fill(shares: &mut [u64], caps: &[u64], mut amount: u64) -> u64 {
+    loop {
+        let open = shares.iter().zip(caps).filter(|(share, cap)| share < cap).count() as u64;
+        if open == 0 || amount == 0 {
+            return amount;
+        }
+        let step = (amount / open).max(1);
+        for (share, cap) in shares.iter_mut().zip(caps) {
+            let added = cap.saturating_sub(*share).min(step).min(amount);
+            *share += added;
+            amount -= added;
+        }
+    }
+}
+
+impl Draft<'_> {
+    const fn is_yielding(&self) -> bool {
+        self.used(RUNNING) > self.before.permits
+    }
+
+    fn has_unused_turn(&self, whole: &Whole, now: u64) -> bool {
+        let is_unused = self.used(WAITING) > 0 && self.reading.account.next <= self.before.first_next;
+        is_unused && whole.can_start(&self.before) && now < self.before.since + UNUSED_TURN_MICROS
+    }
+
+    fn rank(&self, whole: &Whole, now: u64) -> Rank {
+        let since = self.before.since;
+        let can_start = whole.can_start(&self.before);
+        if whole.units[RUNNING].is_some() && self.is_yielding() {
+            Rank::Yielding
+        } else if !can_start && self.reading.is_blocked {
+            Rank::WaitingSince(since)
+        } else if (can_start && now < since + TURN_MICROS) || self.has_unused_turn(whole, now) {
+            Rank::InTurn
+        } else {
+            Rank::HoldingFor(now.saturating_sub(since))
+        }
+    }
+
+    fn wanted_permits(&self, is_served: bool) -> u64 {
+        // A part whose blocked tasks were cancelled finds that out only with a permit.
+        self.used(RUNNING) + if is_served { self.used(WAITING).max(1) } else { 0 }
+    }
+
+    fn wanted_rate(&self, is_served: bool, now: u64) -> u64 {
+        let is_in_use = self.reading.account.next + RECENT_START_MICROS > now && !self.reading.is_blocked;
+        match (is_served, is_in_use) {
+            (true, _) => u64::MAX,
+            // Its need is unknown, so it gives up units until it is blocked.
+            (false, true) => self.ledger.held(RATE) * 3 / 4,
+            (false, false) => 0,
+        }
+    }
+}

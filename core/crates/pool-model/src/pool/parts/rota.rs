@@ -1,0 +1,207 @@
+//! The rota of a worker: which part of a pool gets its free room (start-time fair queueing, Goyal, Vin and Cheng, 1996).
+//!
+//! Room that was divided evenly would make small claims, each at the cost of a large one. So parts with a backlog take turns, and
+//! get all room in their turn.
+//!
+//! Guarantees: the syncs under way never ask for more than the free room. While room is scarce, each part with a backlog gets starts
+//! in proportion to its weight, and is ahead of another by at most two turns.
+
+/// A turn ends after this time, or after as many starts as fill the worker several times.
+const TURN_MS: u64 = 100;
+const FILLS_PER_TURN: usize = 4;
+
+/// The virtual time of one start at the weight 1.
+const START_COST: u128 = 1 << 32;
+
+/// A worker's knowledge of the ready tasks in a part.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Supply {
+    /// The worker has to ask with some room, or the part will not wake it.
+    Unknown,
+    /// Its last sync has filled all the room that it had.
+    Backlog,
+    /// The part lists the worker as idle, and wakes it for new tasks.
+    Empty,
+}
+
+#[derive(Clone, Debug)]
+struct Part {
+    supply: Supply,
+    /// The room of its sync under way.
+    reserved: usize,
+    /// Its starts, in virtual time.
+    service: u128,
+    weight: u64,
+    /// Whether it cannot claim now, so that nobody waits for it.
+    is_absent: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Turn {
+    part: usize,
+    ends_at: u64,
+    starts_left: usize,
+}
+
+/// See the [module](self). `room` is always the worker's whole free room, and `now` is in milliseconds.
+#[derive(Debug)]
+pub struct Rota {
+    parts: Vec<Part>,
+    turn: Option<Turn>,
+    /// The service of the part whose turn has begun last.
+    clock: u128,
+    starts_per_turn: usize,
+    tasks_per_sync: usize,
+}
+
+impl Part {
+    fn wants_room(&self) -> bool {
+        self.supply != Supply::Empty && !self.is_absent
+    }
+
+    fn cost(&self, starts: usize) -> u128 {
+        starts as u128 * START_COST / u128::from(self.weight)
+    }
+}
+
+impl Rota {
+    /// The rota of a worker that has joined no part yet.
+    #[must_use]
+    pub fn new(parts: usize, concurrency: usize, tasks_per_sync: usize) -> Self {
+        let part = Part { supply: Supply::Unknown, reserved: 0, service: 0, weight: 1, is_absent: true };
+        let starts_per_turn = FILLS_PER_TURN * concurrency;
+        Self { parts: vec![part; parts], turn: None, clock: 0, starts_per_turn, tasks_per_sync }
+    }
+
+    /// The room that no sync of another part has asked for.
+    #[must_use]
+    pub fn room_for(&self, index: usize, room: usize) -> usize {
+        (room + self.parts[index].reserved).saturating_sub(self.reserved())
+    }
+
+    /// The parts that should sync now, only to claim.
+    pub fn called(&self, room: usize, now: u64) -> impl Iterator<Item = usize> {
+        let leader = self.leader(now).filter(|_| room > self.reserved());
+        let has_plenty = leader.is_some_and(|leader| self.has_plenty(leader, room));
+        (0..self.parts.len()).filter(move |index| {
+            let part = &self.parts[*index];
+            part.wants_room() && part.reserved == 0 && (has_plenty || leader == Some(*index))
+        })
+    }
+
+    /// Reserves room for a sync of a part, and returns how much.
+    pub fn reserve(&mut self, index: usize, room: usize, now: u64) -> usize {
+        let free = self.room_for(index, room);
+        let part = &mut self.parts[index];
+        if part.supply == Supply::Empty {
+            part.supply = Supply::Unknown;
+        }
+        // A part gets no credit for the time in which it wanted nothing.
+        part.service = part.service.max(self.clock);
+        let Some(leader) = self.leader(now).filter(|_| free > 0 && !self.parts[index].is_absent) else {
+            return 0;
+        };
+        if leader == index && self.live_turn(now).is_none() {
+            self.clock = self.parts[index].service;
+            self.turn =
+                Some(Turn { part: index, ends_at: now + TURN_MS, starts_left: self.turn_starts(index) });
+        }
+        let allowed = if self.has_plenty(leader, room) {
+            free
+        } else if leader == index || self.may_refill(index, now) {
+            self.turn_starts(index)
+        } else {
+            0
+        };
+        // Most likely it has one task or none, and another part may be woken meanwhile.
+        let useful = if self.parts[index].supply == Supply::Backlog { free } else { free.div_ceil(2) };
+        self.parts[index].reserved = useful.min(allowed).min(self.tasks_per_sync);
+        self.parts[index].reserved
+    }
+
+    /// Counts the reply to a sync that had `asked` room. `is_listed_idle` says that the part has nothing more.
+    pub fn settle(&mut self, index: usize, asked: usize, starts: usize, is_listed_idle: bool) {
+        // Starts from room that nobody else wanted are not held against it.
+        let most = self.clock + self.parts[index].cost(2 * self.turn_starts(index));
+        let part = &mut self.parts[index];
+        part.service = (part.service.max(self.clock) + part.cost(starts)).min(most.max(part.service));
+        if is_listed_idle {
+            part.supply = Supply::Empty;
+        } else if asked > 0 {
+            part.supply = Supply::Backlog;
+        }
+        if let Some(turn) = &mut self.turn {
+            turn.starts_left = turn.starts_left.saturating_sub(starts);
+        }
+    }
+
+    /// Ends the reservation of a part, and notes whether it can claim.
+    pub fn release(&mut self, index: usize, is_absent: bool) {
+        self.parts[index].reserved = 0;
+        self.parts[index].is_absent = is_absent;
+    }
+
+    /// Whether a part cannot claim.
+    #[must_use]
+    pub fn is_absent(&self, index: usize) -> bool {
+        self.parts[index].is_absent
+    }
+
+    /// Whether the backlog of a part competes with another. Only then do weights matter.
+    #[must_use]
+    pub fn is_contested(&self, index: usize) -> bool {
+        self.parts[index].supply == Supply::Backlog
+            && self.parts.iter().filter(|part| part.wants_room()).count() > 1
+    }
+
+    /// Sets the sum of the shares of the tenants that wait in a part.
+    pub fn set_weight(&mut self, index: usize, weight: u64) {
+        let part = &mut self.parts[index];
+        let lead = part.service.saturating_sub(self.clock) * u128::from(part.weight);
+        part.weight = weight.max(1);
+        part.service = self.clock + lead / u128::from(part.weight);
+    }
+
+    /// Lets a part be next. It has got a scarce permit of a limit, which it would otherwise lose again before its turn.
+    pub fn favour(&mut self, index: usize) {
+        self.parts[index].service = self.clock;
+    }
+
+    fn reserved(&self) -> usize {
+        self.parts.iter().map(|part| part.reserved).sum()
+    }
+
+    fn live_turn(&self, now: u64) -> Option<Turn> {
+        self.turn
+            .filter(|turn| now < turn.ends_at && turn.starts_left > 0 && self.parts[turn.part].wants_room())
+    }
+
+    /// The part whose turn it is, or is next.
+    fn leader(&self, now: u64) -> Option<usize> {
+        self.live_turn(now).map(|turn| turn.part).or_else(|| {
+            let wanting = self.parts.iter().enumerate().filter(|(_, part)| part.wants_room());
+            wanting.min_by_key(|(_, part)| (part.service, part.supply)).map(|(index, _)| index)
+        })
+    }
+
+    /// Whether there is room for a full sync beside that of the leader.
+    fn has_plenty(&self, leader: usize, room: usize) -> bool {
+        self.room_for(leader, room) >= 2 * self.tasks_per_sync
+    }
+
+    /// A light part has short turns, or its tenants would wait long between two of them.
+    fn turn_starts(&self, index: usize) -> usize {
+        let weight = self.parts[index].weight;
+        let heaviest =
+            self.parts.iter().filter(|part| part.wants_room()).map(|part| part.weight).fold(weight, u64::max);
+        (self.starts_per_turn as u64).saturating_mul(weight).div_ceil(heaviest) as usize
+    }
+
+    /// Whether a part that syncs anyway may claim outside of its turn. That saves a call, unless the leader has one under way.
+    fn may_refill(&self, index: usize, now: u64) -> bool {
+        let part = &self.parts[index];
+        let saves_call = |turn: Turn| part.supply == Supply::Unknown || self.parts[turn.part].reserved == 0;
+        self.live_turn(now).is_some_and(saves_call)
+            && part.service < self.clock + part.cost(self.turn_starts(index))
+    }
+}

@@ -1,0 +1,62 @@
+-- The twin of the model's machine/grants.rs, and of `create_directory`.
+
+commands[<Command.Grant>] = function(command)
+  local limit, expected, waiting, running, latest, ledger, row, next = read('<Arguments.Grant>', command, <Offset.BEHIND_TAG>)
+  local each = account(limit)
+  machine.set_bounds(each, each.limit)
+  local fits = each.waiting <= waiting and each.running <= running and each.next <= latest
+  if not fits or (get('<Key.LEDGER>' .. limit) or '') ~= expected then return '<Reply.Conflict>' end
+  put('<Key.LEDGER>' .. limit, ledger ~= '' and ledger)
+  if row == '' then put('<Key.DEMAND>' .. limit, false) end
+  if next > 0 then each.next = next end
+  return commands[<Command.Limit>]('<Command.Limit>' .. blob(limit) .. blob(row))
+end
+
+local function pace(limit)
+  local row = account(limit).limit
+  if not row or byte(row, -1) ~= <GRANT_MARK> or #row < <PACE_FIELD_BYTES> then return end
+  local period, phase, is_yielding = read('<Pace>', row, #row - <PACE_FIELD_BYTES> + 1)
+  return period, phase, is_yielding == 1
+end
+
+local function demand(limit)
+  local is_blocked, has_timer = record('<Demand>', get('<Key.DEMAND>' .. limit))
+  return is_blocked == 1, has_timer == 1
+end
+
+local function save_demand(limit, is_blocked, has_timer)
+  local key = '<Key.DEMAND>' .. limit
+  local value = (is_blocked or has_timer) and pack('<Demand>', is_blocked and 1 or 0, has_timer and 1 or 0)
+  if value ~= (get(key) or false) then put(key, value) end
+end
+
+function machine.note_demand(limit, is_blocked, is_freed)
+  local period, _, is_yielding = pace(limit)
+  if not period then return end
+  local _, has_timer = demand(limit)
+  is_blocked = is_blocked and not account(limit).paused
+  if (is_blocked and period > 0 and not has_timer) or (is_freed and is_yielding) then
+    has_timer = true
+    set_timer(now, '<Timer.Balance>' .. limit)
+  end
+  save_demand(limit, is_blocked, has_timer)
+end
+
+function machine.ask_for_balance(limit)
+  local period, phase, is_yielding = pace(limit)
+  local is_blocked = demand(limit)
+  local has_timer = is_blocked and (period or 0) > 0
+  if has_timer or is_yielding then report(synced.schedules, blob('<Key.DEMAND>' .. limit)) end
+  if has_timer then set_timer(now + period - (now + phase) % period, '<Timer.Balance>' .. limit) end
+  save_demand(limit, is_blocked, has_timer)
+end
+
+-- The script flushes nothing for a directory, so this writes at once.
+commands[<Command.CreateDirectory>] = function(command)
+  if header.format ~= 0 then return '<Reply.Conflict>' end
+  header.format = <DIRECTORY_FORMAT>
+  local stored = pack('<Header>', <DIRECTORY_FORMAT>, 0, 0, 0, 0, 0, 0, 0, 0, 0, '<Encoded.NO_WORKER>', 0, 0, '')
+  local directory = read('<Arguments.CreateDirectory>', command, <Offset.BEHIND_TAG>)
+  call('HSET', RECORDS, '<Key.HEADER>', stored, '<Key.SETTINGS>', directory)
+  return '<Reply.Done>'
+end

@@ -1,0 +1,126 @@
+//! One worker as a whole: a [`Runner`] for each part of its pool, and all that they share.
+
+use std::sync::{Arc, OnceLock, Weak};
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use parking_lot::Mutex;
+use ponos_base::handler::{Host, Runtime};
+use ponos_base::lease::Lease;
+use ponos_base::rt::{Tasks, set};
+use ponos_macros::boxed;
+use ponos_model::error::Result;
+use tokio::sync::{Semaphore, watch};
+
+use super::run::SharedRun;
+use super::runner::{Rounds, Runner, WAITING_HANDLERS_BYTES};
+use super::sharing::Sharing;
+use super::{Handlers, Worker};
+use crate::pool::{Pool, WorkOptions};
+
+/// How long a task may wait for a language that is busy, before it goes back to the queue for another worker.
+pub(super) const UNFETCHED: Duration = Duration::from_millis(100);
+
+pub(super) struct Crew {
+    /// The whole pool.
+    pub(super) pool: Pool,
+    pub(super) runtime: Arc<Runtime<SharedRun>>,
+    pub(super) tasks: Arc<Tasks>,
+    pub(super) runners: OnceLock<Vec<Weak<Runner>>>,
+    /// Absent if the pool has no parts.
+    pub(super) sharing: Option<Sharing>,
+    /// The free memory for handlers that wait without a place, in bytes.
+    pub(super) waiting_handlers: Semaphore,
+    /// The handlers that want their places back.
+    pub(super) line_for_places: tokio::sync::Mutex<()>,
+    pub(super) rounds: watch::Sender<Rounds>,
+    living_runners: Mutex<usize>,
+    ended: watch::Sender<bool>,
+}
+
+impl Crew {
+    /// Joins the pool and begins to work.
+    #[boxed]
+    pub(super) async fn begin(
+        pool: &Pool,
+        handlers: Handlers,
+        options: WorkOptions,
+        host: Host,
+    ) -> Result<Worker> {
+        let members = pool.members();
+        let sharing = pool
+            .parts()
+            .map(|_| Sharing::new(members.len(), options.concurrency, pool.shared.link.tasks_per_sync()));
+        let lease = Lease::new(sharing.is_none().then_some(pool.shared.options.lease));
+        let crew = Arc::new(Self {
+            pool: pool.clone(),
+            runtime: Runtime::new(host, options.concurrency, lease),
+            tasks: Arc::new(Tasks::new().ok_or_else(|| pool.shared.closed())?),
+            runners: OnceLock::new(),
+            sharing,
+            waiting_handlers: Semaphore::new(WAITING_HANDLERS_BYTES),
+            line_for_places: tokio::sync::Mutex::default(),
+            rounds: watch::Sender::default(),
+            living_runners: Mutex::new(members.len()),
+            ended: watch::Sender::new(false),
+        });
+        let handlers = Arc::new(handlers);
+        let mut worker = Worker { crew: crew.clone(), runners: Vec::new() };
+        for (index, part) in members.into_iter().enumerate() {
+            worker.runners.push(Runner::new(&crew, index, part, handlers.clone(), options.clone()).await?);
+        }
+        crew.runners.get_or_init(|| worker.runners.iter().map(Arc::downgrade).collect());
+        crew.tasks.spawn(crew.clone().drive());
+        // Each begins to work when it has joined, or its lease could end while another waits for a shard that is down.
+        let joins = join_all(worker.runners.iter().map(Runner::begin)).await;
+        let has_joined = joins.iter().any(Result::is_ok);
+        for (runner, joined) in worker.runners.iter().zip(joins) {
+            match joined {
+                Ok(()) => {}
+                Err(error) if has_joined && error.is_outage() => {
+                    tracing::warn!(pool = pool.name(), %error, "the worker begins without this part, and joins it when it is back");
+                    runner.spawn();
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(worker)
+    }
+
+    pub(super) fn runner(&self, index: usize) -> Option<Arc<Runner>> {
+        self.runners.get()?.get(index)?.upgrade()
+    }
+
+    pub(super) fn size(&self) -> usize {
+        self.runners.get().map_or(1, Vec::len)
+    }
+
+    async fn drive(self: Arc<Self>) {
+        let on_silence = |length| {
+            let has_unfetched_tasks =
+                length >= UNFETCHED && self.runtime.with(|calls| calls.next().is_some());
+            for runner in (0..self.size()).filter_map(|index| self.runner(index)) {
+                runner.follow_silence(length, has_unfetched_tasks);
+            }
+        };
+        tokio::select! {
+            biased;
+            () = self.ended() => {}
+            never = self.runtime.drive(on_silence, || ()) => match never {},
+        }
+    }
+
+    /// The worker ends with its last runner.
+    pub(super) fn note_end_of_runner(&self) {
+        let mut living = self.living_runners.lock();
+        *living -= 1;
+        if *living == 0 {
+            self.runtime.end();
+            self.ended.send_replace(true);
+        }
+    }
+
+    pub(super) async fn ended(&self) {
+        set(&mut self.ended.subscribe()).await;
+    }
+}

@@ -1,0 +1,169 @@
+//! A worker in a pool with parts: its runners share its room by a [`Rota`], and each balances the grants that block its part.
+
+use std::collections::BTreeSet;
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use ponos_base::time::{self, Instant};
+use ponos_model::error::Result;
+use ponos_pool_model::pool::WorkerId;
+use ponos_pool_model::pool::keys::Key;
+use ponos_pool_model::pool::parts::rota::Rota;
+
+use super::runner::{Runner, State};
+use crate::pool::parts::{MEMBERSHIP_BITS, SLOW_PART};
+
+/// A part with a backlog is weighed again after this time. The pause doubles while the backlog lasts.
+const FIRST_WEIGHING_PAUSE: Duration = Duration::from_millis(500);
+const LONGEST_WEIGHING_PAUSE: Duration = Duration::from_secs(8);
+
+pub(super) struct Sharing {
+    rota: Mutex<Rota>,
+    began: Instant,
+    public_id: WorkerId,
+}
+
+/// The state of one runner.
+#[derive(Default)]
+pub(super) struct Share {
+    weighed_at: Option<Instant>,
+    weighing_pause: Duration,
+    /// The limits that it has to balance next; absent while it balances none.
+    unbalanced: Option<BTreeSet<Key>>,
+}
+
+impl Sharing {
+    pub(super) fn new(parts: usize, concurrency: usize, tasks_per_sync: usize) -> Self {
+        Self {
+            rota: Mutex::new(Rota::new(parts, concurrency, tasks_per_sync)),
+            began: time::awake(),
+            public_id: time::random_u64().max(MEMBERSHIP_BITS + 1) & !MEMBERSHIP_BITS,
+        }
+    }
+
+    /// The id of a runner's membership after the one with the id `last`, which is 0 at first.
+    pub(super) const fn next_id(&self, last: WorkerId) -> WorkerId {
+        if last == 0 { self.public_id } else { self.public_id | (last.wrapping_add(1) & MEMBERSHIP_BITS) }
+    }
+
+    fn now(&self) -> u64 {
+        time::whole_ms(time::awake() - self.began)
+    }
+}
+
+impl Runner {
+    fn free_room(&self) -> usize {
+        if self.pool.shared.quarantine.is_closed() { 0 } else { self.runtime.with(|calls| calls.room()) }
+    }
+
+    /// The number of tasks that it can start now.
+    pub(super) fn room(&self, state: &State) -> usize {
+        match &self.crew.sharing {
+            _ if !self.takes_work(state) => 0,
+            None => self.free_room(),
+            Some(sharing) => sharing.rota.lock().room_for(self.index, self.free_room()),
+        }
+    }
+
+    /// The room for its next sync. No other runner gets it until this one looks at the rota again.
+    pub(super) fn reserve_room(&self, state: &State) -> usize {
+        let Some(sharing) = &self.crew.sharing else { return self.room(state) };
+        sharing.rota.lock().reserve(self.index, self.free_room(), sharing.now())
+    }
+
+    /// To be called between two calls to the engine. Returns whether it is its turn to claim.
+    pub(super) fn has_turn(&self, state: &State) -> bool {
+        let Some(sharing) = &self.crew.sharing else { return false };
+        let mut rota = sharing.rota.lock();
+        rota.release(self.index, !self.takes_work(state) || state.session.number != state.session.confirmed);
+        rota.called(self.free_room(), sharing.now()).any(|index| index == self.index)
+    }
+
+    /// Wakes the runners whose turn it is.
+    pub(super) fn pass_room_on(&self) {
+        let Some(sharing) = &self.crew.sharing else { return };
+        let rota = sharing.rota.lock();
+        for runner in rota.called(self.free_room(), sharing.now()).filter_map(|index| self.crew.runner(index))
+        {
+            runner.notify_scheduler();
+        }
+    }
+
+    /// Its scheduler may hang in a call, while its handlers free room that the others can use.
+    pub(super) fn pass_room_on_if_absent(&self) {
+        if self.crew.sharing.as_ref().is_some_and(|sharing| sharing.rota.lock().is_absent(self.index)) {
+            self.pass_room_on();
+        }
+    }
+
+    /// Makes a call of the scheduler. If that is slow or fails, the other runners get its room and its turns.
+    pub(super) async fn without_blocking_others(&self, call: impl Future<Output = Result<()>>) -> Result<()> {
+        let mut call = pin!(call);
+        let Some(sharing) = &self.crew.sharing else { return call.await };
+        let step_aside = || {
+            sharing.rota.lock().release(self.index, true);
+            self.pass_room_on();
+        };
+        tokio::select! {
+            biased;
+            outcome = &mut call => return outcome.inspect_err(|_| step_aside()),
+            () = time::sleep_awake(time::awake() + SLOW_PART) => step_aside(),
+        }
+        call.await
+    }
+
+    /// Counts the tasks that it has got for `room`.
+    pub(super) fn count_starts(self: &Arc<Self>, state: &mut State, room: u32, starts: usize) {
+        let Some(sharing) = &self.crew.sharing else { return };
+        let mut rota = sharing.rota.lock();
+        rota.settle(self.index, room as usize, starts, state.is_listed_idle && !state.session.last.more);
+        let share = &mut state.share;
+        if !rota.is_contested(self.index) {
+            share.weighing_pause = FIRST_WEIGHING_PAUSE;
+        } else if share.weighed_at.is_none_or(|at| at + share.weighing_pause <= time::awake()) {
+            share.weighed_at = Some(time::awake());
+            share.weighing_pause =
+                (2 * share.weighing_pause).clamp(FIRST_WEIGHING_PAUSE, LONGEST_WEIGHING_PAUSE);
+            let worker = state.session.me;
+            self.spawn_chore(|runner| async move {
+                let weight = runner.waiting_shares(worker).await?;
+                runner
+                    .crew
+                    .sharing
+                    .iter()
+                    .for_each(|sharing| sharing.rota.lock().set_weight(runner.index, weight));
+                Ok(())
+            });
+        }
+    }
+
+    /// Balances a limit, together with the others that are asked for meanwhile.
+    pub(super) fn balance_soon(self: &Arc<Self>, state: &mut State, limit: Key) {
+        if state.share.unbalanced.is_none() {
+            self.spawn_chore(|runner| async move { runner.balance().await });
+        }
+        state.share.unbalanced.get_or_insert_default().insert(limit);
+    }
+
+    async fn balance(&self) -> Result<()> {
+        let (Some(sharing), Some((_, parts))) = (&self.crew.sharing, self.pool.shared.role.as_part()) else {
+            return Ok(());
+        };
+        while let Some(limits) = self.take_unbalanced() {
+            match parts.balance(self.index, limits, 0).await {
+                Ok(balanced) if balanced.has_changed_own => sharing.rota.lock().favour(self.index),
+                Ok(_) => {}
+                Err(error) => self.report(&error),
+            }
+        }
+        Ok(())
+    }
+
+    fn take_unbalanced(&self) -> Option<Vec<Key>> {
+        let unbalanced = &mut self.state.lock().share.unbalanced;
+        unbalanced.take_if(|limits| limits.is_empty());
+        Some(std::mem::take(unbalanced.as_mut()?).into_iter().collect())
+    }
+}
