@@ -10,7 +10,7 @@ rustfmt --edition 2024 docs/programs/*/main.rs
 
 if [ -x .venv/bin/ruff ]; then
     sources=(tools)
-    for folder in bindings-python examples/python docs/programs tests/administration tests/frameworks tests/lifetimes tests/workflows tests/manual tests/parity tests/drivers tests/formats tests/rings tests/postgres tests/services tests/sidecar tests/sqlite tests/release tests/support tests/tiers; do
+    for folder in bindings-python examples/python docs/programs tests/administration tests/frameworks tests/lifetimes tests/parts tests/workflows tests/manual tests/parity tests/drivers tests/formats tests/rings tests/postgres tests/services tests/sidecar tests/sqlite tests/release tests/support tests/tiers; do
         if [ -d "$folder" ]; then sources+=("$folder"); fi
     done
     .venv/bin/ruff check --no-cache --fix "${sources[@]}"

@@ -6,7 +6,7 @@ export RUFF_NO_CACHE=true
 export MYPY_CACHE_DIR=$PWD/target/mypy
 export PYTHONDONTWRITEBYTECODE=1
 
-python_sources=(tools bindings-python examples/python docs/programs tests/administration tests/frameworks tests/lifetimes tests/workflows tests/manual tests/parity tests/drivers tests/durable tests/formats tests/handlers tests/monitoring tests/rings tests/postgres tests/services tests/sidecar tests/sqlite tests/release tests/support tests/tiers)
+python_sources=(tools bindings-python examples/python docs/programs tests/administration tests/frameworks tests/lifetimes tests/parts tests/workflows tests/manual tests/parity tests/drivers tests/durable tests/formats tests/handlers tests/monitoring tests/rings tests/postgres tests/services tests/sidecar tests/sqlite tests/release tests/support tests/tiers)
 # These scripts are older than the check of shell scripts.
 unchecked_scripts='^tools/(bench|compare|demo|fix|generate|install|languages|runtimes|sim|sizes)\.sh$'
 

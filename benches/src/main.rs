@@ -1,5 +1,5 @@
 //! `make bench`: runs every program of the comparison several times, each on a server of its own, and writes medians
-//! and ratios to benches/results. Arguments: `maps`, `streams`, `pools`, `queues`, `durable`, `sqlite`, `postgres`, `rings`, `apps`, `calls`, `jvm`, `servers` or `operator` for one of them, the number of rounds (default 5);
+//! and ratios to benches/results. Arguments: `maps`, `streams`, `pools`, `queues`, `durable`, `sqlite`, `postgres`, `rings`, `apps`, `calls`, `jvm`, `servers`, `shards` or `operator` for one of them, the number of rounds (default 5);
 //! `tables` runs nothing and makes the tables again of what was measured last; `rust`, `python`, `node` or `go` measures only that package.
 #![allow(clippy::print_stdout, clippy::disallowed_methods, reason = "a program with a clock prints")]
 
@@ -8,7 +8,8 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use ponos_benches::measure::{
-    apps, failover, operator, overhead, pool, read, redis, remote, ring, sidecar, stream, tenants, topology,
+    apps, failover, operator, overhead, pool, read, redis, remote, ring, shards, sidecar, stream, tenants,
+    topology,
 };
 use ponos_benches::peers;
 use ponos_benches::results::Results;
@@ -148,6 +149,7 @@ async fn ours(work: Work, plan: &Plan, results: &mut Results) -> Result<(), Stri
             Ok(vec![("ponos rust", [latencies.concat(), costs.concat()].concat())])
         }),
         Work::Apps => tokio::spawn(applications(plan.clone())),
+        Work::Shards => tokio::spawn(async { Ok(vec![("ponos rust", shards::all().await?)]) }),
         Work::Calls => tokio::spawn(large()),
         Work::Servers => tokio::spawn(async { Ok(vec![("ponos rust", topology::all().await?)]) }),
     };

@@ -31,7 +31,7 @@ pub fn all(root: &Path, work: Work, plan: &Plan) -> Vec<Peer> {
         Work::Maps | Work::Calls => vec![pulse(&root, work), raw_redis(&root, work)],
         Work::Servers => vec![pulse(&root, work)],
         Work::Jvm => vec![kotlin(&root)],
-        Work::Operator => return Vec::new(),
+        Work::Operator | Work::Shards => return Vec::new(),
         Work::Streams => vec![pulse(&root, work), raw_redis(&root, work), nats(&root)],
         Work::Pools => {
             let python = ["dramatiq", "celery"].map(|name| python_queue(&root, name));

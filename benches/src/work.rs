@@ -29,11 +29,13 @@ pub enum Work {
     Servers,
     /// The dashboard on a large pool, and the cost of metrics.
     Operator,
+    /// One pool on many shards.
+    Shards,
 }
 
 impl Work {
     /// All of them, in their order.
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 14] = [
         Self::Maps,
         Self::Streams,
         Self::Pools,
@@ -47,6 +49,7 @@ impl Work {
         Self::Jvm,
         Self::Servers,
         Self::Operator,
+        Self::Shards,
     ];
 
     /// What its files of results are called.
@@ -66,6 +69,7 @@ impl Work {
             Self::Jvm => "jvm",
             Self::Servers => "servers",
             Self::Operator => "operator",
+            Self::Shards => "shards",
         }
     }
 
@@ -86,6 +90,7 @@ impl Work {
             Self::Jvm => "jvm",
             Self::Servers => "servers",
             Self::Operator => "operator",
+            Self::Shards => "shards",
         }
     }
 }

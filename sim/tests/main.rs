@@ -8,6 +8,7 @@ mod failover;
 mod handlers;
 mod idle;
 mod lifetimes;
+mod pool_parts;
 mod reports;
 mod right_server;
 mod ring;

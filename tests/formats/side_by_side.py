@@ -397,3 +397,15 @@ def test_a_workflow_that_died_under_0_3_0_gets_on_dead_and_is_repaired(server):
             assert task.result(timeout=60) == ["old", "old"]
         # The pool is from before records.
         assert task.checkpoints() == []
+
+
+@pytest.mark.parametrize("call", ["pool('p')", "pool('p', inspect=True)", "stream('p').publish('topic', b'')"])
+def test_0_3_0_refuses_an_object_with_parts(server, call):
+    program = f"import sys, ponos.sync; ponos.sync.open(sys.argv[1]).{call}"
+    with ponos.sync.open(server.url) as client:
+        client.pool("p", parts=4).enqueue("send", b"")
+        client.stream("p", parts=4).publish("topic", b"")
+    old = subprocess.run([python_of(V0_3_0), "-c", program, server.url], capture_output=True, check=False)
+    assert b"InvalidError" in old.stderr
+    with ponos.sync.open(server.url) as client:
+        assert client.pool("p").info().kinds[0].queued == client.stream("p").info().len == 1

@@ -8,6 +8,9 @@ counted once. It prints the outcome of each call:
     refused KEY KIND     an error that says that nothing was written
     unknown KEY KIND     an error with `maybe_applied`
 
+If its name ends with `parts`, the pool and the stream have parts, and so no atomic steps. Its handlers then set their keys to 1, and
+a task or event that is stored twice shows in the totals.
+
 At the end of its input it prints `quiet`, and only its handlers go on.
 """
 
@@ -21,13 +24,14 @@ from ponos_testing.waiting import until
 
 
 class Ledger:
-    def __init__(self, start: Callable[..., Process]) -> None:
+    def __init__(self, start: Callable[..., Process], name_suffix: str = "") -> None:
         self.start = start
+        self.name_suffix = name_suffix
         self.services: list[Process] = []
 
     def run(self, language: str, url: str, *place: object) -> Process:
         """Starts a service. `place` is for the function that starts processes."""
-        process = self.start([*service(language), url, f"{language}{len(self.services)}"], *place)
+        process = self.start([*service(language), url, f"{language}{len(self.services)}{self.name_suffix}"], *place)
         self.services.append(process)
         return process
 

@@ -34,18 +34,23 @@ async def main(url: str, name: str) -> None:
     stream = await shop.stream("events")
     pool = await shop.pool("jobs", lease=LEASE)
 
+    has_parts = name.endswith("parts")
+
+    async def note(key: bytes) -> None:
+        await counts.set(key.decode(), b"1")
+
     def count(key: bytes) -> ponos.Step:
         return ponos.Step().map(counts.txn().incr(key.decode()))
 
     async def on_event(event: Any) -> None:
-        await event.ack_with(count(event.payload))
+        await (note(event.payload) if has_parts else event.ack_with(count(event.payload)))
 
     async def on_task(job: Any) -> None:
-        await job.done_with(b"", count(job.payload))
+        await (note(job.payload) if has_parts else job.done_with(b"", count(job.payload)))
 
     calls = {
-        "task": lambda key: pool.enqueue("count", key.encode(), retries=100, retry_after=PAUSE),
-        "event": lambda key: stream.publish("count", key.encode()),
+        "task": lambda key: pool.enqueue("count", key.encode(), tenant=key if has_parts else "", retries=100, retry_after=PAUSE),
+        "event": lambda key: stream.publish("count", key.encode(), key=key),
         "write": counts.incr,
     }
     serving = stream.serve("group", on_event, from_="first", lease=LEASE, backoff=[PAUSE])

@@ -11,6 +11,7 @@ mod postgres;
 mod queue;
 mod ring;
 mod servers;
+mod shards;
 mod sqlite;
 mod stream;
 
@@ -51,6 +52,7 @@ pub(crate) fn of(work: Work) -> &'static [Bar] {
         Work::Calls => calls::BARS,
         Work::Jvm => jvm::BARS,
         Work::Servers => servers::BARS,
+        Work::Shards => shards::BARS,
         Work::Operator => operator::BARS,
     }
 }

@@ -12,6 +12,7 @@ pub mod read;
 pub mod redis;
 pub mod remote;
 pub mod ring;
+pub mod shards;
 pub mod sidecar;
 pub mod stream;
 pub mod tenants;

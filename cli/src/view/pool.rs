@@ -60,7 +60,7 @@ pub(crate) async fn stuck_runs(pool: &Pool, workers: &[WorkerInfo]) -> Result<Ve
 pub(crate) fn info(info: &PoolInfo) -> Value {
     let own = json!({
         "codec": info.codec, "slots": info.slots, "lease_ms": millis(info.lease), "paused": info.paused,
-        "unexamined": info.unexamined,
+        "unexamined": info.unexamined, "parts": info.parts,
     });
     merged(counts(&info.kinds), own)
 }

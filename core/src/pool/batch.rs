@@ -128,10 +128,11 @@ impl Pool {
                 self.prepare(&kind, vec![payload], last_options(&new.options, options.then_options)?)
             });
             let last = last.transpose()?;
-            if let Some((whole, last)) = self.parts().zip(last.as_ref()) {
-                whole.check_batch(&new.options, &last.options)?;
-            }
-            self.part_for(&new).await?.add_batch(&new, last).await
+            let anchor = self
+                .parts()
+                .zip(last.as_ref())
+                .map_or(Ok(&new), |(whole, last)| whole.anchor_of_batch(&new, last))?;
+            self.part_for(anchor).await?.add_batch(&new, last).await
         };
         added.await.map_err(|error| error.at("pool.enqueue_many", self.name()))
     }

@@ -452,6 +452,7 @@ impl Pool {
     /// Adds a run that was asked for. A unique name does not refuse it.
     #[boxed]
     async fn add_run(&self, mut schedule: Schedule, tick: u64) -> Result<Task> {
+        self.shared.make_room(&schedule.template.spec, 1).await?;
         let template = &mut schedule.template;
         (template.spec.hold, template.on_taken, template.debounce) = (Hold::None, OnTaken::Refuse, 0);
         let add = schedule.add(self.shared.engine.now(), tick, true);

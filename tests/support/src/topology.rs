@@ -133,15 +133,22 @@ impl Sentinels {
 /// A cluster of three shards. The others go on when one has failed.
 #[derive(Debug)]
 pub struct Cluster {
-    /// Node `n` belongs to shard `n % 3`; the first three begin as primaries.
+    /// Node `n` belongs to shard `n % shards`; the first of each begin as primaries.
     pub nodes: Vec<RedisServer>,
+    shards: usize,
 }
 
 impl Cluster {
     /// Starts one with so many replicas for each shard. A primary is replaced that is silent for `node_timeout` milliseconds.
     #[must_use]
     pub fn start(replicas: usize, node_timeout: u32) -> Self {
-        let buses: Vec<u16> = (0..3 + 3 * replicas).map(|_| free_port()).collect();
+        Self::with_shards(3, replicas, node_timeout)
+    }
+
+    /// The same with any number of shards.
+    #[must_use]
+    pub fn with_shards(shards: usize, replicas: usize, node_timeout: u32) -> Self {
+        let buses: Vec<u16> = (0..shards * (1 + replicas)).map(|_| free_port()).collect();
         let start = |bus: &u16| {
             let arguments = format!(
                 "--cluster-enabled yes --cluster-port {bus} --cluster-node-timeout {node_timeout} --cluster-require-full-coverage no \
@@ -152,32 +159,32 @@ impl Cluster {
         let nodes: Vec<_> = buses.iter().map(start).collect();
         for (number, node) in nodes.iter().enumerate() {
             node.run(&format!("CLUSTER SET-CONFIG-EPOCH {}", number + 1));
-            if number < 3 {
+            if number < shards {
                 node.run(&format!(
                     "CLUSTER ADDSLOTSRANGE {} {}",
-                    16_384 * number / 3,
-                    16_384 * (number + 1) / 3 - 1
+                    16_384 * number / shards,
+                    16_384 * (number + 1) / shards - 1
                 ));
             }
             for (other, bus) in nodes[..number].iter().zip(&buses) {
                 node.run(&format!("CLUSTER MEET 127.0.0.1 {} {bus}", other.port()));
             }
         }
-        for (number, replica) in nodes.iter().enumerate().skip(3) {
-            let primary = nodes[number % 3].node_id();
+        for (number, replica) in nodes.iter().enumerate().skip(shards) {
+            let primary = nodes[number % shards].node_id();
             wait("the start of a replica", || {
                 replica.command(&["CLUSTER", "REPLICATE", &primary]).starts_with("+OK")
             });
         }
-        let started = Self { nodes };
+        let started = Self { nodes, shards };
         started.settle();
         started
     }
 
-    /// A URL with the first three nodes as seeds.
+    /// A URL with the first primaries as seeds.
     #[must_use]
     pub fn url(&self) -> String {
-        format!("redis://{}", addresses(&self.nodes[..3]))
+        format!("redis://{}", addresses(&self.nodes[..self.shards]))
     }
 
     /// Waits until each node knows all others as healthy, and the replicas follow.
@@ -189,7 +196,7 @@ impl Cluster {
                 let follows = || node.is_primary() || node.run("INFO replication").contains("link_status:up");
                 info.contains("state:ok")
                     && info.contains("slots_ok:16384")
-                    && roles == [3, self.nodes.len() - 3, 0]
+                    && roles == [self.shards, self.nodes.len() - self.shards, 0]
                     && follows()
             });
         }
@@ -231,8 +238,8 @@ impl Cluster {
         let to = self
             .nodes
             .iter()
-            .skip((from + 1) % 3)
-            .step_by(3)
+            .skip((from + 1) % self.shards)
+            .step_by(self.shards)
             .find(|node| node.is_primary())
             .expect("a primary");
         let from = &self.nodes[from];

@@ -15,7 +15,7 @@ use ponos_pool_model::pool::command::Command;
 use ponos_pool_model::pool::keys::{self, Key};
 use ponos_pool_model::pool::parts::balance::{Reading, Survey, Writes};
 use ponos_pool_model::pool::parts::grant::Demand;
-use ponos_pool_model::pool::records::Account;
+use ponos_pool_model::pool::records::{Account, Spec};
 use ponos_pool_model::pool::store::Table;
 use ponos_pool_model::pool::why::LimitFacts;
 use ponos_pool_model::pool::wire::Wire;
@@ -48,6 +48,17 @@ impl Shared {
             arriving: 0,
         };
         Ok(accounts.into_iter().zip(records.chunks(2)).map(reading).collect())
+    }
+
+    /// Gets room for the tasks of a schedule from the other parts, if this is a part that lacks it.
+    #[boxed]
+    pub(in crate::pool) async fn make_room(&self, spec: &Spec, tasks: usize) -> Result<()> {
+        let Some((own, parts)) = self.role.as_part().filter(|_| tasks > 0) else { return Ok(()) };
+        let mut limits = self.limit_facts(parts.limits_of(spec)).await?;
+        limits.retain(|limit| {
+            limit.bounds.as_ref().is_some_and(|bounds| limit.account.waiting + tasks as u64 > bounds.waiting)
+        });
+        parts.balance(own, limits.into_iter().map(|limit| limit.name).collect(), tasks).await.map(drop)
     }
 
     /// Adds the tasks that the same limits count in the other parts.
@@ -145,14 +156,13 @@ impl Parts {
         Ok(outcome)
     }
 
-    /// Gets a part room for new tasks from the others.
-    #[boxed]
-    async fn make_room(&self, own: usize, new: &NewTasks) -> Result<Balanced> {
+    /// The names of the divided limits that count such a task.
+    fn limits_of(&self, spec: &Spec) -> Vec<Key> {
         let mut names =
-            vec![keys::POOL.to_vec(), keys::kind_limit(&new.kind), keys::tenant_limit(&new.options.tenant)];
-        names.extend(new.options.key.as_ref().map(keys::key_limit));
+            vec![keys::POOL.to_vec(), keys::kind_limit(&*spec.kind), keys::tenant_limit(&*spec.tenant)];
+        names.extend(spec.given_key().map(keys::key_limit));
         names.retain(|name| self.is_divided(name));
-        self.balance(own, names, new.payloads.len()).await
+        names
     }
 }
 
@@ -188,7 +198,8 @@ impl Pool {
                     alone = Some(parts.making_room.clone().lock_owned().await);
                     continue;
                 }
-                let balanced = parts.make_room(own, new).await;
+                let limits = parts.limits_of(&self.template(new, false).spec);
+                let balanced = parts.balance(own, limits, new.payloads.len()).await;
                 let balanced = balanced.map_err(|error| error.with_maybe_applied(refusal.maybe_applied()))?;
                 if !balanced.has_room {
                     return Err(refusal);

@@ -138,9 +138,18 @@ impl Whole<'_> {
         self.check_predecessors(child)
     }
 
-    /// Refuses a last task that cannot stay in the part of its batch.
-    pub(in crate::pool) fn check_batch(self, batch: &TaskOptions, last: &TaskOptions) -> Result<()> {
-        self.check_beside(home(&self.parts.directory, batch), last, "a batch and its last task")
+    /// A batch and its last task need one part. Returns the one of them whose home decides.
+    pub(in crate::pool) fn anchor_of_batch<'t>(
+        self,
+        batch: &'t NewTasks,
+        last: &'t NewTasks,
+    ) -> Result<&'t NewTasks> {
+        match [batch, last].map(|new| home(&self.parts.directory, &new.options)) {
+            [None, Some(_)] => Ok(last),
+            [first, _] => {
+                self.check_beside(first, &last.options, "a batch and its last task").map(|()| batch)
+            }
+        }
     }
 
     fn check_beside(self, first: Option<Home<'_>>, second: &TaskOptions, tasks: &str) -> Result<()> {

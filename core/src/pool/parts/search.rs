@@ -147,7 +147,11 @@ impl Whole<'_> {
     #[boxed]
     pub(in crate::pool) async fn events(&self, cursor: Option<&str>, wait: Duration) -> Result<TaskPage> {
         let members = self.members(self.part_of_filter(&TaskFilter::default()));
-        let mut cursors = split_cursor(cursor, members.len())?;
+        let mut cursors = match cursor {
+            // A stamp is a time, so one such as "0" holds for all parts.
+            Some(stamp) if stamp.parse::<u64>().is_ok() => vec![stamp.to_owned(); members.len()],
+            _ => split_cursor(cursor, members.len())?,
+        };
         let mut patience = Patience::new(wait);
         loop {
             let reads =

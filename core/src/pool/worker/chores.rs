@@ -121,7 +121,9 @@ impl Runner {
         let (record, schedule) = schedule::decode(&key, stored)?;
         let last = if record.last.is_empty() { None } else { shared.tasks(&[record.last]).await?.pop() };
         let zone = zones::of(&schedule, &*shared.engine);
+        let spec = schedule.template.spec.clone();
         let tick = schedule.tick(record.revision, shared.engine.now(), &zone, last.as_ref());
+        shared.make_room(&spec, tick.adds.len()).await?;
         shared.apply(Command::Tick(tick)).await.map(drop)
     }
 

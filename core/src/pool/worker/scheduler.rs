@@ -32,7 +32,7 @@ const END_BYTES: usize = 1 << 20;
 /// From this size on, the body of a task counts for that.
 pub(super) const LARGE_BODY_BYTES: usize = 4 << 10;
 
-/// Where commits are scarce, how long a worker waits for more ends after it has started several tasks.
+/// Where commits are scarce, or another part has the turn: how long a worker waits for more ends after it has started several tasks.
 const GATHERING: Duration = Duration::from_millis(2);
 
 /// What the scheduler does next.
@@ -194,12 +194,12 @@ impl Runner {
             state.session.recover_lost_pushes();
         }
         let session = &state.session;
-        let must_sync = self.has_turn(state)
-            || state.must_sync
-            || !state.ends.is_empty()
-            || session.number != session.confirmed;
-        if let Some(until) =
-            session.gathers_until.filter(|until| must_sync && state.open > 0 && time::now() < *until)
+        let is_called = self.has_turn(state);
+        let must_sync =
+            is_called || state.must_sync || !state.ends.is_empty() || session.number != session.confirmed;
+        if let Some(until) = session
+            .gathers_until
+            .filter(|until| must_sync && !is_called && state.open > 0 && time::now() < *until)
         {
             return Next::Wait(Some(until));
         }
@@ -347,7 +347,8 @@ impl Runner {
         session.number = number;
         session.confirmed = number;
         session.signalled = session.signalled.max(synced.signalled);
-        session.gathers_until = (is_batch && self.are_commits_scarce()).then(|| time::now() + GATHERING);
+        let gathers = self.are_commits_scarce() || self.crew.sharing.is_some();
+        session.gathers_until = (is_batch && gathers).then(|| time::now() + GATHERING);
         let routed = session.last.routed;
         self.do_chores(state, &mut synced, routed);
         let before = std::mem::replace(&mut state.session.last, synced);

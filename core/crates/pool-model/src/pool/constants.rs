@@ -73,6 +73,8 @@ constants! {
     /// How many workers may die under a task, unless it says otherwise.
     DEFAULT_CRASHES: u32 = 5;
 
+    /// How often a part asks for more while more tasks wait than its grant allows.
+    OVERDRAFT_PERIOD_MS: u64 = 500;
     /// The last byte of a limit's row that is a grant.
     GRANT_MARK: u8 = 0xff;
     /// The size of its pace, with that byte.

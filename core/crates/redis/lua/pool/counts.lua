@@ -78,6 +78,7 @@ function machine.count(task, from, to)
     local bounds = each.bounds
     if bounds then
       if running < 0 and each.running >= bounds.running then include(freed, each.name) end
+      if waiting > 0 and each.waiting == bounds.waiting then machine.note_overdraft(each.name) end
       if from == <State.Ready> and running > 0 and bounds.interval > 0 then each.next = max(each.next, now * 1000) + bounds.interval end
     end
     each.waiting, each.running = each.waiting + waiting, each.running + running

@@ -42,11 +42,18 @@ function machine.note_demand(limit, is_blocked, is_freed)
   save_demand(limit, is_blocked, has_timer)
 end
 
+function machine.note_overdraft(limit)
+  if pace(limit) then set_timer(now + <OVERDRAFT_PERIOD_MS> - now % <OVERDRAFT_PERIOD_MS>, '<Timer.Balance>' .. limit) end
+end
+
 function machine.ask_for_balance(limit)
   local period, phase, is_yielding = pace(limit)
   local is_blocked = demand(limit)
   local has_timer = is_blocked and (period or 0) > 0
-  if has_timer or is_yielding then report(synced.schedules, blob('<Key.DEMAND>' .. limit)) end
+  local each = account(limit)
+  local is_overdrawn = each.bounds and each.waiting > each.bounds.waiting
+  if is_overdrawn then machine.note_overdraft(limit) end
+  if has_timer or is_yielding or is_overdrawn then report(synced.schedules, blob('<Key.DEMAND>' .. limit)) end
   if has_timer then set_timer(now + period - (now + phase) % period, '<Timer.Balance>' .. limit) end
   save_demand(limit, is_blocked, has_timer)
 end

@@ -1,6 +1,7 @@
 //! The machine's side of [grants](crate::pool::parts::grant): it stores them, and asks a worker for more while one blocks tasks.
 
 use super::super::command::Grant;
+use super::super::constants::OVERDRAFT_PERIOD_MS;
 use super::super::keys::{self, Timer};
 use super::super::parts::grant::{Demand, Pace};
 use super::super::records::Account;
@@ -48,11 +49,27 @@ impl Machine<'_> {
         self.save_demand(name, &demand);
     }
 
+    /// Retries and the tasks of transactions are never refused. The other parts then have to admit fewer.
+    pub(super) fn note_overdraft(&mut self, name: &[u8]) {
+        if self.pace(name).is_some() {
+            self.set_timer(
+                self.now + OVERDRAFT_PERIOD_MS - self.now % OVERDRAFT_PERIOD_MS,
+                Timer::Balance,
+                name,
+            );
+        }
+    }
+
     pub(super) fn ask_for_balance(&mut self, name: &[u8]) {
         let pace = self.pace(name).unwrap_or_default();
         let mut demand: Demand = self.record(&keys::demand(name)).unwrap_or_default();
         demand.has_timer = demand.is_blocked && pace.period > 0;
-        if demand.has_timer || pace.is_yielding {
+        let is_overdrawn =
+            self.bounds(name).is_some_and(|bounds| self.account(name).waiting > bounds.waiting);
+        if is_overdrawn {
+            self.note_overdraft(name);
+        }
+        if demand.has_timer || pace.is_yielding || is_overdrawn {
             self.synced.schedules.push(keys::demand(name).into());
         }
         if demand.has_timer {

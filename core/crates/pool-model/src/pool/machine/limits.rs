@@ -42,6 +42,9 @@ impl Machine<'_> {
                 if running < 0 && account.running >= bounds.running {
                     include(&mut self.freed, &name);
                 }
+                if waiting > 0 && account.waiting == bounds.waiting {
+                    self.note_overdraft(&name);
+                }
                 if from == State::Ready && running > 0 && bounds.interval > 0 {
                     account.next = account.next.max(self.now * 1_000) + bounds.interval;
                 }

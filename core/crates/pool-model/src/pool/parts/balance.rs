@@ -1,7 +1,7 @@
 //! Balancing of [grants](super::grant): from a reading of the parts to the next write for each.
 //!
 //! Guarantees: the grants of a limit never add up to more than the limit, however old a reading is and however many clients balance
-//! at once. Parts that are blocked get equal shares, and take turns if there are fewer units than such parts.
+//! at once. Parts that are blocked get equal shares to within a unit, and take turns if there are fewer units than such parts.
 //! Relies on: a write is refused if the ledger has changed, and an account is read before its ledger.
 
 mod targets;

@@ -122,7 +122,7 @@ fn rate(count: u32, burst: u32) -> Limit {
 fn limits() -> [(Limit, usize); 8] {
     [
         (running(1), 20),
-        (running(3), 60),
+        (running(2), 40),
         (running(22), 440),
         (rate(2, 1), 2),
         (rate(40, 7), 40),

@@ -35,12 +35,8 @@ pub(super) fn of(whole: &Whole, drafts: &[Draft<'_>], now: u64) -> Vec<Units> {
         let wants = ranked.iter().zip(&served).map(|(draft, is_served)| draft.wanted_rate(*is_served, now));
         shares[RATE] = divide(&held[RATE], &wants.collect::<Vec<_>>(), &served);
     }
-    let wants: Vec<_> = ranked.iter().map(|draft| draft.used(WAITING) + draft.reading.arriving).collect();
-    let is_short =
-        |(draft, want): (&&Draft<'_>, &u64)| draft.reading.arriving > 0 && *want > draft.ledger.held(WAITING);
-    let short: Vec<_> = ranked.iter().zip(&wants).map(is_short).collect();
-    if short.contains(&true) && wants.iter().sum::<u64>() <= held[WAITING].iter().sum() {
-        shares[WAITING] = divide(&held[WAITING], &wants, &short);
+    if whole.units[WAITING].is_some() {
+        shares[WAITING] = places_in_queue(&ranked, &held[WAITING]);
     }
     let mut targets = vec![Units::default(); drafts.len()];
     for (rank, position) in order.into_iter().enumerate() {
@@ -76,6 +72,19 @@ fn permits(ranked: &[&Draft<'_>], held: &[u64], served: &[bool]) -> Vec<u64> {
     }
     let shares = divide(&movable, &wants, served);
     (0..ranked.len()).map(|rank| if is_pinned(rank) { fair[rank] } else { shares[rank] }).collect()
+}
+
+fn places_in_queue(ranked: &[&Draft<'_>], held: &[u64]) -> Vec<u64> {
+    let wants: Vec<_> = ranked.iter().map(|draft| draft.used(WAITING) + draft.reading.arriving).collect();
+    let short: Vec<_> = wants.iter().zip(held).map(|(want, held)| want > held).collect();
+    if wants.iter().sum::<u64>() > held.iter().sum() {
+        // The arriving tasks are refused. Unused places go to the parts that have more tasks than places.
+        ranked.iter().map(|draft| draft.used(WAITING)).collect()
+    } else if short.contains(&true) {
+        divide(held, &wants, &short)
+    } else {
+        held.to_vec()
+    }
 }
 
 /// Meets the wants as far as it can. The parts that are `growing` get half of the rest, and the other half stays where it is.

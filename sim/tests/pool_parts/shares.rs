@@ -1,0 +1,144 @@
+//! The division of workers and limits among parts, and its cost.
+
+use futures_util::future::join_all;
+use ponos::ErrorKind;
+use ponos::pool::{Limit, Rate, TaskOptions, Whose};
+use ponos_sim::run::{record_on, stage_on};
+use ponos_sim::topology::Topology::Cluster;
+use tokio::time::{Instant, sleep};
+
+use super::{ALL_KINDS, PART_COUNT, Runs, fill, in_part, ms, open, running, tenants_in};
+
+#[test]
+fn a_tenant_gets_its_share_however_many_others_are_in_its_part() {
+    for (task_ms, kinds) in [(20, 1), (300, ALL_KINDS.len()), (5_000, 1)] {
+        stage_on(Cluster, 1, 1, &[], async |net| {
+            let (_client, pool) = open(&net, 0, PART_COUNT).await;
+            let tenants: Vec<_> = [1, 1, 9]
+                .into_iter()
+                .enumerate()
+                .flat_map(|(part, count)| tenants_in(part).take(count))
+                .collect();
+            pool.limit(&Whose::Tenant(tenants[0].clone()), Limit { weight: 3, ..Limit::default() })
+                .await
+                .unwrap();
+            for tenant in &tenants {
+                join_all(
+                    ALL_KINDS[..kinds]
+                        .iter()
+                        .map(async |kind| fill(&pool.for_tenant(tenant), kind, 400 / kinds, task_ms).await),
+                )
+                .await;
+            }
+            let runs = Runs::default();
+            let _workers = join_all((0..2).map(|number| runs.work(&pool, number, 8))).await;
+            // The first turns begin before the parts are weighed.
+            sleep(ms(10 * task_ms)).await;
+            let weighed = Instant::now();
+            sleep(ms(80 * task_ms)).await;
+            let share = runs.matching(|run| run.began >= weighed).len() as f64 / 13.0;
+            assert!(share > 60.0, "the workers are idle: {share}");
+            let starts = runs.by_part(|run| run.began >= weighed);
+            for (count, shares) in starts.iter().zip([3.0, 1.0, 9.0]) {
+                assert!((*count as f64 / shares / share - 1.0).abs() < 0.15, "{task_ms} ms: {starts:?}");
+            }
+        });
+    }
+}
+
+#[test]
+fn the_parts_with_tasks_use_a_whole_limit() {
+    let rate = |count| Limit { rate: Some(Rate { count, per: 1_000, burst: 1 }), ..Limit::default() };
+    for (limit, per_second) in [(running(1), 5), (running(6), 30), (rate(4), 4), (rate(30), 30)] {
+        for busy_parts in [1, PART_COUNT] {
+            stage_on(Cluster, 1, 1, &[], async |net| {
+                let (_client, pool) = open(&net, 0, PART_COUNT).await;
+                pool.limit(&Whose::Kind("few".to_owned()), limit).await.unwrap();
+                for part in 0..busy_parts {
+                    fill(&in_part(&pool, part), "few", 1_000, 200).await;
+                }
+                let runs = Runs::default();
+                let _worker = runs.work(&pool, 0, 40).await;
+                sleep(ms(10_000)).await;
+                let starts = &runs.by_part(|_| true)[..busy_parts];
+                let all: usize = starts.iter().sum();
+                assert!((8 * per_second..=10 * per_second + 1).contains(&all), "{limit:?}: {starts:?}");
+                assert!(starts.iter().all(|count| *count * 2 > all / busy_parts), "{limit:?}: {starts:?}");
+            });
+        }
+    }
+}
+
+#[test]
+fn a_limited_kind_goes_on_beside_a_backlog_that_fills_the_worker() {
+    stage_on(Cluster, 1, 1, &[], async |net| {
+        let (_client, pool) = open(&net, 0, PART_COUNT).await;
+        pool.limit(&Whose::Kind("single".to_owned()), running(1)).await.unwrap();
+        for part in 0..PART_COUNT {
+            fill(&in_part(&pool, part), "single", 3, 5_000).await;
+            fill(&in_part(&pool, part), "plain", 100, 5_000).await;
+        }
+        let runs = Runs::default();
+        let _worker = runs.work(&pool, 0, 2).await;
+        sleep(ms(300_000)).await;
+        assert_eq!(runs.by_part(|run| run.kind == "single"), [3; PART_COUNT]);
+    });
+}
+
+#[test]
+fn concurrent_callers_fill_a_queue_exactly() {
+    stage_on(Cluster, 1, 3, &[], async |net| {
+        let clients = join_all((0..3).map(|client| open(&net, client, PART_COUNT))).await;
+        clients[0].1.limit(&Whose::Pool, Limit { waiting: Some(90), ..Limit::default() }).await.unwrap();
+        let add =
+            async |number: usize| in_part(&clients[number % 3].1, number % 2).enqueue("plain", "1").await;
+        assert_eq!(join_all((0..90).map(add)).await.iter().flatten().count(), 90);
+        for refused in join_all((0..6).map(add)).await {
+            assert_eq!(refused.unwrap_err().kind(), ErrorKind::Limited);
+        }
+    });
+}
+
+#[test]
+fn retries_in_one_part_fill_the_queue_for_all() {
+    stage_on(Cluster, 1, 1, &[], async |net| {
+        let (_client, pool) = open(&net, 0, PART_COUNT).await;
+        pool.limit(&Whose::Pool, Limit { waiting: Some(PART_COUNT as u64), ..Limit::default() })
+            .await
+            .unwrap();
+        let _worker = Runs::default().work(&pool, 0, 10).await;
+        let failing = TaskOptions::default().time_limit(ms(2_000)).backoff(ms(600_000), ms(600_000));
+        for _ in 0..PART_COUNT {
+            in_part(&pool, 0).enqueue_with("plain", "9000", failing.clone()).await.unwrap();
+            sleep(ms(100)).await;
+        }
+        sleep(ms(3_000)).await;
+        assert_eq!(in_part(&pool, 1).enqueue("plain", "1").await.unwrap_err().kind(), ErrorKind::Limited);
+    });
+}
+
+#[test]
+fn sixteen_parts_need_few_more_script_calls_than_one() {
+    for task_ms in [0, 40] {
+        let [one, sixteen] = [1, 16].map(|parts| {
+            let asked = record_on(Cluster, 1, &[], async |net| {
+                let (_client, pool) = open(&net, 0, parts).await;
+                for tenant in 0..80 {
+                    fill(
+                        &pool.for_tenant(&tenant.to_string()),
+                        "plain",
+                        100,
+                        task_ms + tenant % (task_ms + 1),
+                    )
+                    .await;
+                }
+                let _worker = Runs::default().work(&pool, 0, 32).await;
+                while !pool.counts().await.unwrap().is_empty() {
+                    sleep(ms(500)).await;
+                }
+            });
+            asked.iter().filter(|asked| asked.words[0].eq_ignore_ascii_case(b"EVALSHA")).count()
+        });
+        assert!(sixteen * 10 <= one * 16, "{task_ms} ms: {sixteen} calls against {one}");
+    }
+}
