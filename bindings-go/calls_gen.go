@@ -147,10 +147,11 @@ func (c *Client) MapEntries(ctx context.Context, scope string, name string, opti
 	return do(ctx, c.client, "client.map_entries", readMapPage, scope, name, options.record())
 }
 
-// ExportScope writes all maps, streams and pools of a scope to a new file. A read-only user may do it.
+// ExportScope writes all maps, streams and pools of a scope to a new file, with their parts. A read-only user may do
+// it.
 //
-// Errors: [ErrNotFound] for an empty scope; [ErrInvalid] if the file exists or cannot be written; [ErrClosed],
-// [ErrTimeout], [ErrUnavailable].
+// Errors: [ErrNotFound] for an empty scope or a lost part of a pool; [ErrInvalid] if the file exists or cannot be
+// written; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Consistency: it is no snapshot. Stop the writers first; the result lists the objects that changed meanwhile.
 // Cost: three scans as in Objects, and a round trip for each 400 records or 256 KiB.
 func (c *Client) ExportScope(ctx context.Context, scope string, path string) (Transfer, error) {
@@ -185,7 +186,8 @@ func (c *Client) MapDelete(ctx context.Context, scope string, name string, key s
 // ImportScope fills an empty scope from an export, which may be of another scope or prefix.
 //
 // Errors: [ErrConflict] if the scope is not empty; [ErrInvalid] for a file that is no export, is truncated or damaged,
-// or whose objects changed during the export; [ErrLimited], [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// or whose objects changed during the export; with Parts, also for a file without a pool, or with tasks that cannot be
+// divided; [ErrLimited], [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Consistency: all objects appear at once, or none.
 // Cost: as ExportScope.
 func (c *Client) ImportScope(ctx context.Context, scope string, path string, options ImportOptions) (Transfer, error) {

@@ -258,11 +258,18 @@ type ImportOptions struct {
 
 	// Force: imports also if objects changed during the export. Default: such an export is refused.
 	Force bool
+	// Parts: gives each pool in the file this many parts, and holds the pools in memory for that. Streams keep their number
+	// of parts. Default: as in the file.
+	Parts int
+	// SpreadTenants: with Parts: the pools spread the tasks of each tenant by key. Default: as in the file.
+	SpreadTenants bool
 }
 
 func (o ImportOptions) record() *record {
 	given := new(record)
 	given.add("force", unless(o.Force, false))
+	given.add("parts", unless(o.Parts, 0))
+	given.add("spread_tenants", unless(o.SpreadTenants, false))
 	return given
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "b9e8e4dc269362b8"
+var schema = "5ce1681744690f84"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string

@@ -3366,10 +3366,15 @@ impl Options for api::GroupOptions {
 }
 
 impl Options for api::ImportOptions {
-    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("force", None)];
+    const NAMES: &'static [(&'static str, Option<&'static str>)] =
+        &[("force", None), ("parts", None), ("spread_tenants", None)];
 
     fn read(args: &mut Args) -> Result<Self> {
-        Ok(Self { force: args.option("force")? })
+        Ok(Self {
+            force: args.option("force")?,
+            parts: args.option("parts")?,
+            spread_tenants: args.option("spread_tenants")?,
+        })
     }
 }
 

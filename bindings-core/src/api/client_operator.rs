@@ -73,6 +73,11 @@ pub struct MapSetOptions {
 pub struct ImportOptions {
     /// Imports also if objects changed during the export. Default: such an export is refused.
     pub force: bool,
+    /// Gives each pool in the file this many parts, and holds the pools in memory for that. Streams keep their number of parts.
+    /// Default: as in the file.
+    pub parts: Option<usize>,
+    /// With `parts`: the pools spread the tasks of each tenant by key. Default: as in the file.
+    pub spread_tenants: bool,
 }
 
 impl Client {
@@ -120,9 +125,9 @@ impl Client {
         Ok(MapPage { entries: page.entries.into_iter().map(entry).collect(), cursor: page.cursor })
     }
 
-    /// Writes all maps, streams and pools of a scope to a new file. A read-only user may do it.
+    /// Writes all maps, streams and pools of a scope to a new file, with their parts. A read-only user may do it.
     ///
-    /// *Errors*: `NotFound` for an empty scope; `Invalid` if the file exists or cannot be written;
+    /// *Errors*: `NotFound` for an empty scope or a lost part of a pool; `Invalid` if the file exists or cannot be written;
     /// `Closed`, `Timeout`, `Unavailable`. *Consistency*: it is no snapshot. Stop the writers first; the result lists the
     /// objects that changed meanwhile. *Cost*: three scans as in `objects`, and a round trip for each 400 records or 256 KiB.
     pub async fn export_scope(self, scope: String, path: File) -> Result<Transfer> {
@@ -165,12 +170,15 @@ impl Client {
     /// Fills an empty scope from an export, which may be of another scope or prefix.
     ///
     /// *Errors*: `Conflict` if the scope is not empty; `Invalid` for a file that is no export, is truncated or damaged, or
-    /// whose objects changed during the export; `Limited`, `Closed`, `Timeout`, `Unavailable`. *Consistency*: all objects appear
-    /// at once, or none. *Cost*: as `export_scope`.
+    /// whose objects changed during the export; with `parts`, also for a file without a pool, or with tasks that cannot be
+    /// divided; `Limited`, `Closed`, `Timeout`, `Unavailable`. *Consistency*: all objects appear at once, or none.
+    /// *Cost*: as `export_scope`.
     pub async fn import_scope(self, scope: String, path: File, options: ImportOptions) -> Result<Transfer> {
         let mut file = std::fs::File::open(&path).map_err(|error| unusable(&path, &error))?;
         let mut import = ponos::ImportOptions::default();
         import.force = options.force;
+        import.parts = options.parts;
+        import.spread_tenants = options.spread_tenants;
         self.0.scope(&scope).import(&mut file, import).await
     }
 }

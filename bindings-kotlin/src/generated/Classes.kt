@@ -647,10 +647,12 @@ public class Client internal constructor(
     }
 
     /**
-     * Writes all maps, streams and pools of a scope to a new file. A read-only user may do it.
+     * Writes all maps, streams and pools of a scope to a new file, with their parts. A read-only user may
+     * do it.
      *
-     * Errors: [PonosException.NotFound] for an empty scope; [PonosException.Invalid] if the file exists or
-     * cannot be written; [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     * Errors: [PonosException.NotFound] for an empty scope or a lost part of a pool;
+     * [PonosException.Invalid] if the file exists or cannot be written; [PonosException.Closed],
+     * [PonosException.Timeout], [PonosException.Unavailable].
      *
      * Consistency: it is no snapshot. Stop the writers first; the result lists the objects that changed
      * meanwhile.
@@ -721,7 +723,8 @@ public class Client internal constructor(
      * Fills an empty scope from an export, which may be of another scope or prefix.
      *
      * Errors: [PonosException.Conflict] if the scope is not empty; [PonosException.Invalid] for a file
-     * that is no export, is truncated or damaged, or whose objects changed during the export;
+     * that is no export, is truncated or damaged, or whose objects changed during the export; with
+     * `parts`, also for a file without a pool, or with tasks that cannot be divided;
      * [PonosException.Limited], [PonosException.Closed], [PonosException.Timeout],
      * [PonosException.Unavailable].
      *
@@ -730,14 +733,22 @@ public class Client internal constructor(
      * Cost: as `exportScope`.
      *
      * @param force Imports also if objects changed during the export. Default: such an export is refused.
+     * @param parts Gives each pool in the file this many parts, and holds the pools in memory for that.
+     * Streams keep their number of parts. Default: as in the file.
+     * @param spreadTenants With `parts`: the pools spread the tasks of each tenant by key. Default: as in
+     * the file.
      */
     public suspend fun importScope(
         scope: String,
         path: Path,
         force: Boolean = false,
+        parts: Int? = null,
+        spreadTenants: Boolean = false,
     ): Transfer {
         val options = listOf<Any?>(
             force,
+            parts,
+            spreadTenants,
         )
         val answer = handle.call("client.import_scope", scope, path.toString(), options)
         return answer.asTransfer()

@@ -176,10 +176,10 @@ export abstract class ClientCalls extends Scope {
   }
 
   /**
-   * Writes all maps, streams and pools of a scope to a new file. A read-only user may do it.
+   * Writes all maps, streams and pools of a scope to a new file, with their parts. A read-only user may do it.
    *
-   * *Errors*: `not_found` for an empty scope; `invalid` if the file exists or cannot be written; `closed`,
-   * `timeout`, `unavailable`.
+   * *Errors*: `not_found` for an empty scope or a lost part of a pool; `invalid` if the file exists or cannot
+   * be written; `closed`, `timeout`, `unavailable`.
    * *Consistency*: it is no snapshot. Stop the writers first; the result lists the objects that changed
    * meanwhile.
    * *Cost*: three scans as in `objects`, and a round trip for each 400 records or 256 KiB.
@@ -229,7 +229,8 @@ export abstract class ClientCalls extends Scope {
    * Fills an empty scope from an export, which may be of another scope or prefix.
    *
    * *Errors*: `conflict` if the scope is not empty; `invalid` for a file that is no export, is truncated or
-   * damaged, or whose objects changed during the export; `limited`, `closed`, `timeout`, `unavailable`.
+   * damaged, or whose objects changed during the export; with `parts`, also for a file without a pool, or with
+   * tasks that cannot be divided; `limited`, `closed`, `timeout`, `unavailable`.
    * *Consistency*: all objects appear at once, or none.
    * *Cost*: as `exportScope`.
    */

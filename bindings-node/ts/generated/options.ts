@@ -261,6 +261,13 @@ export interface GroupOptions extends CallOptions {
 export interface ImportOptions extends CallOptions {
   /** Imports also if objects changed during the export. Default: such an export is refused. */
   force?: boolean | undefined;
+  /**
+   * Gives each pool in the file this many parts, and holds the pools in memory for that. Streams keep their
+   * number of parts. Default: as in the file.
+   */
+  parts?: number | undefined;
+  /** With `parts`: the pools spread the tasks of each tenant by key. Default: as in the file. */
+  spreadTenants?: boolean | undefined;
 }
 
 /** The limits of a floating-point counter. */

@@ -607,10 +607,10 @@ class ClientCalls:
         return MapPage._of(await do(self._ask, "client.map_entries", scope, name, [pattern, cursor, max]))
 
     async def export_scope(self, scope: str, path: str | PathLike[str]) -> Transfer:
-        """Writes all maps, streams and pools of a scope to a new file. A read-only user may do it.
+        """Writes all maps, streams and pools of a scope to a new file, with their parts. A read-only user may do it.
 
-        Errors: `NotFoundError` for an empty scope; `InvalidError` if the file exists or cannot be written;
-        `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Errors: `NotFoundError` for an empty scope or a lost part of a pool; `InvalidError` if the file exists or
+        cannot be written; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: it is no snapshot. Stop the writers first; the result lists the objects that changed meanwhile.
         Cost: three scans as in `objects`, and a round trip for each 400 records or 256 KiB.
         """
@@ -646,19 +646,33 @@ class ClientCalls:
         """
         return await do(self._ask, "client.map_delete", scope, name, key)
 
-    async def import_scope(self, scope: str, path: str | PathLike[str], *, force: bool = False) -> Transfer:
+    async def import_scope(
+        self,
+        scope: str,
+        path: str | PathLike[str],
+        *,
+        force: bool = False,
+        parts: int | None = None,
+        spread_tenants: bool = False,
+    ) -> Transfer:
         """Fills an empty scope from an export, which may be of another scope or prefix.
 
         Args:
             force: Imports also if objects changed during the export. Default: such an export is refused.
+            parts: Gives each pool in the file this many parts, and holds the pools in memory for that. Streams keep their number of parts. Default: as in the file.
+            spread_tenants: With `parts`: the pools spread the tasks of each tenant by key. Default: as in the file.
 
         Errors: `ConflictError` if the scope is not empty; `InvalidError` for a file that is no export, is truncated
-        or damaged, or whose objects changed during the export; `LimitedError`, `ClosedError`, `TimeoutError`,
-        `UnavailableError`.
+        or damaged, or whose objects changed during the export; with `parts`, also for a file without a pool, or with
+        tasks that cannot be divided; `LimitedError`, `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: all objects appear at once, or none.
         Cost: as `export_scope`.
         """
-        return Transfer._of(await do(self._ask, "client.import_scope", scope, path and fspath(path), [force]))
+        return Transfer._of(
+            await do(
+                self._ask, "client.import_scope", scope, path and fspath(path), [force, parts, spread_tenants]
+            )
+        )
 
     async def metrics(self, *, server: bool = False, tenants: bool = False) -> str:
         """Returns the counters and histograms of this client as text for Prometheus.

@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "b9e8e4dc269362b8"
+SCHEMA = "5ce1681744690f84"
 
 
 class Announcement(Data, Generic[V]):

@@ -18,4 +18,5 @@ mod ring;
 mod support;
 mod tasks;
 mod transfer;
+mod transfer_parts;
 mod why;

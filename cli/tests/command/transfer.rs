@@ -60,7 +60,7 @@ async fn a_copy_has_the_same_data_and_a_bad_file_leaves_nothing() -> Result<()> 
         (&bent, "damaged"),
         (b"REDIS0011", "not an export"),
         (b"", "empty"),
-        (b"ponos export 2\n", "upgrade"),
+        (b"ponos export 3\n", "upgrade"),
         (&file.repeat(2), "second export"),
         (&[&file, &b"\n"[..]].concat(), "is damaged"),
         (&["\u{feff}".as_bytes(), &file].concat(), "handled as text"),
@@ -137,7 +137,7 @@ async fn a_scope_moves_to_a_cluster_and_another_prefix_and_its_work_goes_on() ->
 }
 
 /// A file whose first use has commands change the server.
-struct Disturbing<'a, F>(F, &'a Site, Vec<&'a str>);
+pub(crate) struct Disturbing<'a, F>(pub(crate) F, pub(crate) &'a Site, pub(crate) Vec<&'a str>);
 
 impl<F: Write> Write for Disturbing<'_, F> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {

@@ -137,9 +137,9 @@ impl Scope {
 
 /// Copies of a whole scope, from any engine to any other. The file is read or written on the calling task, a page at a time.
 impl Scope {
-    /// Writes all maps, streams and pools of the scope to a file. A read-only user may do it.
+    /// Writes all maps, streams and pools of the scope to a file, with their parts. A read-only user may do it.
     ///
-    /// *Errors*: `NotFound` for an empty scope; `Invalid` if the file cannot be written; `Closed`,
+    /// *Errors*: `NotFound` for an empty scope or a lost part of a pool; `Invalid` if the file cannot be written; `Closed`,
     /// `Timeout`, `Unavailable`. *Consistency*: it is no snapshot. Stop the writers first, and see [`Transfer::changed`].
     /// *Cost*: three scans as in [`Ponos::objects`], and a round trip for each 400 records or 256 KiB.
     pub async fn export(&self, file: &mut (impl Write + Send)) -> Result<Transfer> {
@@ -151,13 +151,14 @@ impl Scope {
     /// Fills an empty scope from an export, which may be of another scope or prefix.
     ///
     /// *Errors*: `Conflict` if the scope is not empty; `Invalid` for a file that is no export, is truncated or damaged, or
-    /// whose objects changed during the export; `Limited`, `Closed`, `Timeout`, `Unavailable`. *Consistency*: all objects appear
-    /// at once, or none. *Cost*: as the export.
+    /// whose objects changed during the export; with `parts`, also for a file without a pool, or with tasks that cannot be
+    /// divided; `Limited`, `Closed`, `Timeout`, `Unavailable`. *Consistency*: all objects appear at once, or none.
+    /// *Cost*: as the export.
     pub async fn import(&self, file: &mut (impl Read + Send), options: ImportOptions) -> Result<Transfer> {
         let placed = |error: Error| error.at("client.import_scope", &self.name);
         let _pass = name::check(&self.name).and_then(|()| self.client.enter()).map_err(placed)?;
         let client = &self.client.inner.context;
-        let imported = client.engine.import(&self.name, file, options).await.map_err(placed)?;
+        let mut imported = client.engine.import(&self.name, file, options).await.map_err(placed)?;
         // An export has the deadlines, but no alarms.
         for object in &imported.objects {
             let kind = match object.kind {
@@ -165,8 +166,10 @@ impl Scope {
                 ObjectKind::Stream => Kind::Stream,
                 _ => continue,
             };
-            client.janitor.visit_soon(Object::new(&self.name, kind, &object.name, ""));
+            client.janitor.visit_soon(Object::new(&object.scope, kind, &object.name, ""));
         }
+        // The engine also lists the parts.
+        imported.objects.retain(|object| object.scope == self.name);
         Ok(imported)
     }
 }

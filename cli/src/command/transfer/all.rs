@@ -7,7 +7,7 @@ use std::fs::{self, File};
 use std::io::Write;
 use std::path::Path;
 
-use ponos::{ErrorKind, Transfer};
+use ponos::{ErrorKind, ImportOptions, ObjectInfo, ObjectKind, Transfer};
 use ponos_macros::boxed;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -40,6 +40,7 @@ pub(super) async fn export(context: &Context, folder: &Path) -> Outcome {
         let file = file_name(number, scope);
         match export_file(context, scope, &folder.join(&file)).await {
             Ok(done) => {
+                missing.extend(pools_without_directory(&listing.objects, scope, &done));
                 add(&mut total, done);
                 files.insert(scope, file);
             }
@@ -57,9 +58,9 @@ pub(super) async fn export(context: &Context, folder: &Path) -> Outcome {
 }
 
 #[boxed]
-pub(super) async fn import(context: &Context, folder: &Path, force: bool) -> Outcome {
+pub(super) async fn import(context: &Context, folder: &Path, options: ImportOptions) -> Outcome {
     let (files, missing) = read_index(folder)?;
-    if !missing.is_empty() && !force {
+    if !missing.is_empty() && !options.force {
         let lacking = missing.join(", ");
         return Err(Failure::usage(format!(
             "the export lacks {lacking}: export again, or import the rest with --force"
@@ -70,7 +71,7 @@ pub(super) async fn import(context: &Context, folder: &Path, force: bool) -> Out
     let mut occupied = 0;
     let mut total = Transfer::default();
     for (scope, file) in &files {
-        match import_file(context, scope, &folder.join(file), force).await {
+        match import_file(context, scope, &folder.join(file), options.clone()).await {
             Ok(done) => add(&mut total, done),
             Err(failure) => {
                 left_out(scope, &failure);
@@ -86,6 +87,13 @@ pub(super) async fn import(context: &Context, folder: &Path, force: bool) -> Out
         return Err(Failure::Failed(message));
     }
     Ok(())
+}
+
+/// Such a pool is listed by its parts, but the export of its scope cannot find those.
+fn pools_without_directory(listed: &[ObjectInfo], scope: &str, done: &Transfer) -> Vec<String> {
+    let pools = listed.iter().filter(|object| object.kind == ObjectKind::Pool && object.scope == scope);
+    let lacking = pools.filter(|pool| !done.objects.contains(pool));
+    lacking.map(|pool| format!("the pool {:?} of the scope {scope:?}", pool.name)).collect()
 }
 
 /// The file of each scope, and what the export lacks.

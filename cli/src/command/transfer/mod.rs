@@ -6,6 +6,7 @@ mod scope;
 use std::io::{self, IsTerminal};
 use std::path::{Path, PathBuf};
 
+use ponos::ImportOptions;
 use ponos_macros::boxed;
 use serde_json::json;
 
@@ -44,6 +45,12 @@ pub(crate) struct Import {
     /// Import also if objects changed during the export, or it lacks scopes
     #[arg(long)]
     force: bool,
+    /// Give each pool in the file this many parts; streams keep theirs
+    #[arg(long, value_name = "N", conflicts_with = "all")]
+    parts: Option<usize>,
+    /// With --parts: spread the tasks of each tenant by key
+    #[arg(long, requires = "parts", conflicts_with = "all")]
+    spread_tenants: bool,
 }
 
 #[derive(clap::Args)]
@@ -91,9 +98,13 @@ impl Export {
 impl Import {
     #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
+        let mut options = ImportOptions::default();
+        options.force = self.force;
+        options.parts = self.parts;
+        options.spread_tenants = self.spread_tenants;
         let Some((scope, file)) = self.name.zip(self.file) else {
-            return all::import(context, &self.all.unwrap_or_default(), self.force).await;
+            return all::import(context, &self.all.unwrap_or_default(), options).await;
         };
-        report(context, "imported", &import_file(context, &scope, &file, self.force).await?)
+        report(context, "imported", &import_file(context, &scope, &file, options).await?)
     }
 }

@@ -31,14 +31,12 @@ pub(super) async fn import_file(
     context: &Context,
     scope: &str,
     path: &Path,
-    force: bool,
+    options: ImportOptions,
 ) -> Outcome<Transfer> {
     // Opened first, so that a mistyped name leaves no empty SQLite file behind.
     let file = (path != Path::new("-")).then(|| File::open(path)).transpose();
     let file = file.map_err(|error| unusable(path, &error))?;
     let scope = context.connect(true).await?.scope(scope);
-    let mut options = ImportOptions::default();
-    options.force = force;
     Ok(match file {
         Some(file) => scope.import(&mut Metered::new(&file, file.metadata()?.len()), options).await?,
         None => scope.import(&mut Metered::new(io::stdin(), 0), options).await?,

@@ -242,12 +242,12 @@ pub trait Engine: Send + Sync {
         self.stream(id, sink)
     }
 
-    /// Writes all objects of a scope to a file.
+    /// Writes all objects of a scope to a file, with their parts.
     fn export<'a>(&'a self, _scope: &'a str, _file: &'a mut (dyn io::Write + Send)) -> Reply<'a, Transfer> {
         unsupported("export a scope")
     }
 
-    /// Fills an empty scope from an export, all or nothing.
+    /// Fills an empty scope from an export, all or nothing. The result also lists the objects in the scopes of parts.
     fn import<'a>(
         &'a self,
         _scope: &'a str,

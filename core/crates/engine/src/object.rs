@@ -79,4 +79,9 @@ pub struct Transfer {
 pub struct ImportOptions {
     /// Imports also if objects changed during the export. Default: such an export is refused.
     pub force: bool,
+    /// Gives each pool in the file this many parts, and holds the pools in memory for that. Streams keep their number of parts.
+    /// Default: as in the file.
+    pub parts: Option<usize>,
+    /// With `parts`: the pools spread the tasks of each tenant by key. Default: as in the file.
+    pub spread_tenants: bool,
 }

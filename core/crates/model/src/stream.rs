@@ -6,6 +6,7 @@
 pub mod consumer;
 pub mod crashes;
 pub mod cursor;
+pub mod directory;
 pub mod failures;
 pub mod fair_limit;
 pub mod group;

@@ -33,6 +33,7 @@ mod pack;
 pub mod parts;
 pub mod records;
 pub mod repair;
+pub mod repartition;
 pub mod replay;
 pub mod retention;
 pub mod retry;

@@ -39,6 +39,8 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use ponos_base::time;
 use ponos_base::url::{Deployment, EngineUrl, OpenOptions, Settings};
+use ponos_engine::export;
+use ponos_engine::export::scopes::{Scopes, Source, Target};
 use ponos_engine::pool::{PoolEngine, PoolId, PoolSink};
 use ponos_engine::reply::{Address, Mailbox};
 use ponos_engine::step::{Outcome, Step};
@@ -240,6 +242,16 @@ impl Redis {
     }
 }
 
+impl Scopes for Redis {
+    fn begin_export(&self, scope: String) -> Reply<'_, Box<dyn Source + '_>> {
+        Box::pin(self.scope_keys(&scope).begin_export())
+    }
+
+    fn begin_import(&self, scope: String) -> Reply<'_, Box<dyn Target + '_>> {
+        Box::pin(self.scope_keys(&scope).begin_import())
+    }
+}
+
 impl Engine for Redis {
     fn now(&self) -> u64 {
         self.servers().clock.now()
@@ -365,7 +377,7 @@ impl Engine for Redis {
     }
 
     fn export<'a>(&'a self, scope: &'a str, file: &'a mut (dyn io::Write + Send)) -> Reply<'a, Transfer> {
-        Box::pin(async move { self.scope_keys(scope).export(file).await })
+        Box::pin(export::save(self, scope, file))
     }
 
     fn import<'a>(
@@ -375,7 +387,7 @@ impl Engine for Redis {
         options: ImportOptions,
     ) -> Reply<'a, Transfer> {
         Box::pin(async move {
-            let imported = self.scope_keys(scope).import(file, options).await?;
+            let imported = export::restore(self, scope, file, &options, self.now()).await?;
             self.ledger.imported(&imported.objects);
             Ok(imported)
         })

@@ -3,6 +3,8 @@
 //! A frame is `length u32, words, checksum u64`, and a word is `length u32, bytes`, all big-endian. Each checksum also covers the
 //! one before it, so a frame cannot be lost or moved. The first word is the type of a key or `end`. A page of a key goes on with its
 //! name, its time to live in milliseconds or 0, and its items. The end has the keys that changed during the export.
+//!
+//! Version 2 also has frames `part`, with an index and a count. The pages behind one are those of the scope of that part.
 
 use std::io::{self, Read, Write};
 
@@ -10,11 +12,27 @@ use bytes::{Buf, Bytes};
 use ponos_base::text;
 use ponos_model::error::{Error, Result};
 use ponos_model::hash;
+use ponos_model::parts::{MAX_PARTS, Part};
 use ponos_store::records::export::{KeyName, KeyType, Page};
 
 /// The first line: the kind of file, and the version of its format.
 const KIND: &[u8] = b"ponos export ";
-const VERSION: &[u8] = b"1\n";
+
+/// A file has the lowest version that can hold it, so that earlier releases read all that they can use.
+#[derive(Clone, Copy)]
+pub enum Version {
+    OneScope = 1,
+    WithParts = 2,
+}
+
+impl Version {
+    fn first_line(self) -> Vec<u8> {
+        [KIND, format!("{}\n", self as u8).as_bytes()].concat()
+    }
+}
+
+/// The first word of the frame that begins a part.
+const PART: &str = "part";
 
 /// The first word of the last frame.
 const END: &str = "end";
@@ -23,6 +41,8 @@ const END: &str = "end";
 pub enum Frame {
     /// A page of a key, and the key's time to live in milliseconds or 0.
     Page(Page, u64),
+    /// The following pages belong to this part.
+    Part(Part),
     /// The end, with the keys that changed during the export.
     End(Vec<String>),
 }
@@ -46,15 +66,19 @@ impl<F> Archive<F> {
 }
 
 impl<F: Write> Archive<F> {
-    pub fn create(file: F) -> Result<Self> {
+    pub fn create(file: F, version: Version) -> Result<Self> {
         let mut archive = Self::new(file);
-        archive.put(&[KIND, VERSION].concat())?;
+        archive.put(&version.first_line())?;
         Ok(archive)
     }
 
     pub fn write_page(&mut self, page: &Page, ttl: u64) -> Result<()> {
         let head = [page.key_type.name().to_owned(), page.key.clone(), ttl.to_string()].map(Bytes::from);
         self.write(&[&head[..], &page.items].concat())
+    }
+
+    pub fn write_part(&mut self, part: Part) -> Result<()> {
+        self.write(&[PART.to_owned(), part.index.to_string(), part.count.to_string()].map(Bytes::from))
     }
 
     pub fn write_end(&mut self, changed: impl Iterator<Item = String>) -> Result<()> {
@@ -83,14 +107,15 @@ impl<F: Write> Archive<F> {
 impl<F: Read> Archive<F> {
     pub fn open(file: F) -> Result<Self> {
         let mut archive = Self::new(file);
-        let first_line = archive.up_to(KIND.len() + VERSION.len())?;
-        if first_line == [KIND, VERSION].concat() {
+        let known = [Version::OneScope, Version::WithParts].map(Version::first_line);
+        let first_line = archive.up_to(known[0].len())?;
+        if known.iter().any(|line| *line == first_line) {
             return Ok(archive);
         }
         let beginning = [first_line, archive.up_to(64)?].concat();
         Err(Error::invalid(match (&beginning[..], beginning.strip_prefix(KIND)) {
             ([], _) => "the file is empty, so it is not an export of ponos: export again",
-            (_, Some([b'2'..=b'9', b'\n', ..])) => "the export has a newer format: upgrade ponos",
+            (_, Some([b'3'..=b'9', b'\n', ..])) => "the export has a newer format: upgrade ponos",
             _ if text::settings_in(&beginning).as_bytes().starts_with(KIND) => {
                 "the export is damaged, probably because it was handled as text: copy it as a binary file"
             }
@@ -107,6 +132,12 @@ impl<F: Read> Archive<F> {
             [end, changed @ ..] if end == END => {
                 self.expect_end().map(|()| Frame::End(changed.iter().map(string).collect()))
             }
+            [word, index, count] if word == PART => match (string(index).parse(), string(count).parse()) {
+                (Ok(index), Ok(count @ 2..=MAX_PARTS)) if index < count => {
+                    Ok(Frame::Part(Part { index, count }))
+                }
+                _ => Err(self.damaged()),
+            },
             [key_type, key, ttl, items @ ..] => {
                 // A time that a server refuses would stop the commit half way.
                 let ttl = string(ttl).parse::<u64>().ok().filter(|ttl| *ttl < 1 << 48);

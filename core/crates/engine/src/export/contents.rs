@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashSet};
 use std::hash::{BuildHasher, RandomState};
 
 use bytes::Bytes;
-use ponos_store::records::export::KeyType;
+use ponos_store::records::export::{KeyType, Page};
 use ponos_store::records::{self, batch, u64_at};
 
 use crate::{ObjectInfo, Transfer};
@@ -56,6 +56,17 @@ impl Contents {
                 _ => {}
             }
         }
+    }
+}
+
+/// Counts the contents of the pages of one scope, whose keys may take turns.
+#[derive(Default)]
+pub(crate) struct Tally(BTreeMap<String, ItemCount>);
+
+impl Tally {
+    pub(crate) fn add(&mut self, page: &Page, contents: &mut Contents) {
+        let count = self.0.entry(page.key.clone()).or_insert_with(|| ItemCount::new(page.key_type));
+        contents.add(&page.key, &page.items, count);
     }
 }
 

@@ -618,6 +618,16 @@ impl Task {
         self.head.starts == 0 && self.head.state.waits()
     }
 
+    /// Whether its state keeps its unique name taken. A name that is held for a time does not depend on that.
+    #[must_use]
+    pub const fn holds_name(&self) -> bool {
+        match self.spec.hold {
+            Hold::Start => self.is_fresh(),
+            Hold::End => !self.head.state.has_ended(),
+            Hold::None | Hold::Time => false,
+        }
+    }
+
     /// Whether it waits for a time after a run: that has failed, or its handler has postponed it.
     #[must_use]
     pub const fn is_between_runs(&self) -> bool {

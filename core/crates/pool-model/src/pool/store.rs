@@ -1,11 +1,9 @@
 //! The ordered store that holds a pool. An engine provides it; the rules are in [`machine`](super::machine).
 
-#[cfg(any(test, feature = "testkit"))]
 mod memory;
 
 use bytes::Bytes;
 
-#[cfg(any(test, feature = "testkit"))]
 pub use self::memory::MemoryStore;
 use super::WorkerId;
 use super::keys::Key;

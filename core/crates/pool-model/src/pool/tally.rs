@@ -54,6 +54,14 @@ impl Tally {
         })
     }
 
+    /// The fields that only rise.
+    pub(super) const fn totals(&mut self) -> [&mut u64; 6] {
+        let Self {
+            enqueued_total, started_total, done_total, failed_total, crashed_total, dead_total, ..
+        } = self;
+        [enqueued_total, started_total, done_total, failed_total, crashed_total, dead_total]
+    }
+
     /// Counts a change of a task's state.
     pub fn count(&mut self, from: State, to: State) {
         if let Some(count) = self.of_state(from) {

@@ -1,12 +1,11 @@
 //! Export of a scope. It only reads, and takes no snapshot: it compares the version of each key before and after.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::Write;
 
 use bytes::Bytes;
-use ponos_engine::export::archive::Archive;
-use ponos_engine::export::contents::{Contents, ItemCount};
-use ponos_engine::{Transfer, export, paged};
+use ponos_engine::export::contents::ItemCount;
+use ponos_engine::export::scopes::{Output, Source};
+use ponos_engine::{ObjectInfo, Reply, export, paged};
 use ponos_model::error::{Error, Result, quoted};
 use ponos_store::records::export::{KeyType, Page};
 
@@ -17,40 +16,78 @@ use crate::names;
 use crate::pages::{Pages, has_count, words};
 use crate::paging::Paging;
 
+/// See [`ScopeKeys::versions`].
+type Versions = BTreeMap<String, Vec<Vec<Bytes>>>;
+
+/// An export under way.
+struct Export {
+    source: ScopeKeys,
+    before: Versions,
+    keys: BTreeSet<String>,
+    /// The keys of which it has copied as many items as the server counts.
+    whole: BTreeSet<String>,
+}
+
+impl Export {
+    async fn field(&self, key: String, field: &[u8]) -> Result<Option<Bytes>> {
+        let command = redis::Cmd::hget(self.source.full_name(&key), field);
+        Ok(words(self.source.link.read_in_time(command).await?).pop())
+    }
+}
+
+impl Source for Export {
+    fn objects(&self) -> Vec<ObjectInfo> {
+        self.source.objects(self.keys.iter())
+    }
+
+    fn pool_record<'a>(&'a self, name: &'a str, key: &'a [u8]) -> Reply<'a, Option<Bytes>> {
+        Box::pin(self.field(format!("w:{name}:t"), key))
+    }
+
+    fn stream_head<'a>(&'a self, name: &'a str) -> Reply<'a, Option<Bytes>> {
+        Box::pin(self.field(format!("s:{name}:i"), b""))
+    }
+
+    fn copy<'a>(&'a mut self, output: &'a mut Output<'_>) -> Reply<'a, ()> {
+        Box::pin(async move {
+            for key in &self.keys {
+                if self.source.export_key(key, output).await? {
+                    self.whole.insert(key.clone());
+                }
+            }
+            Ok(())
+        })
+    }
+
+    fn changed_keys(&self) -> Reply<'_, Vec<String>> {
+        let Self { source, before, whole, .. } = self;
+        Box::pin(async move {
+            let after = source.versions().await?;
+            if before.keys().any(|key| names::is_head(key) && !after.contains_key(key)) {
+                return Err(paged::interrupted("an object was deleted or lost during the export"));
+            }
+            let changed_keys: BTreeSet<&String> =
+                before.keys().chain(after.keys()).filter(|key| before.get(*key) != after.get(*key)).collect();
+            let changed = export::owners(&source.scope, changed_keys.iter().copied());
+            let miscounted = export::owners(&source.scope, after.keys().filter(|key| !whole.contains(*key)));
+            if miscounted.iter().any(|object| !changed.contains(object)) {
+                return Err(paged::interrupted("the pages of a key do not add up to the server's count"));
+            }
+            Ok(changed_keys.into_iter().cloned().collect())
+        })
+    }
+}
+
 impl ScopeKeys {
-    pub(crate) async fn export(&self, file: impl Write) -> Result<Transfer> {
+    pub(crate) async fn begin_export<'a>(self) -> Result<Box<dyn Source + 'a>> {
         let before = self.versions().await?;
         // Listed again: a key may have been created while the versions were read.
         let keys = self.list().await?;
-        let objects = self.objects(keys.iter());
-        if objects.is_empty() {
-            return Err(export::nothing_to_export());
-        }
-        let mut archive = Archive::create(file)?;
-        let mut contents = Contents::default();
-        let mut whole = BTreeSet::new();
-        for key in &keys {
-            if self.export_key(key, &mut archive, &mut contents).await? {
-                whole.insert(key);
-            }
-        }
-        let after = self.versions().await?;
-        if before.keys().any(|key| names::is_head(key) && !after.contains_key(key)) {
-            return Err(paged::interrupted("an object was deleted or lost during the export"));
-        }
-        let changed_keys: BTreeSet<&String> =
-            before.keys().chain(after.keys()).filter(|key| before.get(*key) != after.get(*key)).collect();
-        let changed = export::owners(&self.scope, changed_keys.iter().copied());
-        let miscounted = export::owners(&self.scope, after.keys().filter(|key| !whole.contains(key)));
-        if miscounted.iter().any(|object| !changed.contains(object)) {
-            return Err(paged::interrupted("the pages of a key do not add up to the server's count"));
-        }
-        archive.write_end(changed_keys.into_iter().cloned())?;
-        Ok(contents.summary(objects, archive.bytes, changed))
+        Ok(Box::new(Export { source: self, before, keys, whole: BTreeSet::new() }))
     }
 
     /// The keys of all objects, with small values of which one changes with each write to an object. Heartbeats do not count.
-    async fn versions(&self) -> Result<BTreeMap<String, Vec<Vec<Bytes>>>> {
+    async fn versions(&self) -> Result<Versions> {
         let mut versions = BTreeMap::new();
         let mut keys = self.list().await?;
         let objects = self.objects(keys.iter());
@@ -78,12 +115,7 @@ impl ScopeKeys {
     }
 
     /// Returns whether it has copied as many items as the server counts.
-    async fn export_key(
-        &self,
-        key: &str,
-        archive: &mut Archive<impl Write>,
-        contents: &mut Contents,
-    ) -> Result<bool> {
+    async fn export_key(&self, key: &str, Output { archive, contents }: &mut Output<'_>) -> Result<bool> {
         let (kind, ttl) = tokio::try_join!(self.read("TYPE", key, &[]), self.read("PTTL", key, &[]))?;
         let kind = text(&kind).ok_or_else(unexpected_reply)?;
         if kind == "none" {

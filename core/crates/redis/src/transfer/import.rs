@@ -3,12 +3,11 @@
 //! The staging keys of an import that is killed are deleted by the next one, or expire.
 
 use std::collections::BTreeMap;
-use std::io::Read;
 
 use ponos_base::time;
-use ponos_engine::export::archive::{Archive, Frame};
-use ponos_engine::export::contents::{Contents, ItemCount};
-use ponos_engine::{ImportOptions, Transfer, export};
+use ponos_engine::export::contents::ItemCount;
+use ponos_engine::export::scopes::Target;
+use ponos_engine::{ObjectInfo, Reply};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_store::records::export::{Page, not_empty};
@@ -24,36 +23,22 @@ use crate::script::{COMMIT_IMPORT, STAGE_IMPORT, Script};
 const STAGING: &str = "import:";
 
 /// An import under way.
-struct Import<'a> {
-    target: &'a ScopeKeys,
+struct Import {
+    target: ScopeKeys,
     id: u64,
-    contents: Contents,
     /// The keys that have a staging key, each with its time to live.
     staged: BTreeMap<String, (u64, ItemCount)>,
 }
 
 impl ScopeKeys {
-    pub(crate) async fn import(&self, file: impl Read, options: ImportOptions) -> Result<Transfer> {
-        let mut archive = Archive::open(file)?;
+    pub(crate) async fn begin_import<'a>(self) -> Result<Box<dyn Target + 'a>> {
         if !self.objects(self.list().await?.iter()).is_empty() {
             return Err(not_empty());
         }
         // They take the room that this import needs. If theirs still runs, it fails.
         let abandoned = self.link.scan(&format!("{}{STAGING}", self.prefix)).await?;
         self.unlink(abandoned.iter().map(|key| self.full_name(&format!("{STAGING}{key}"))).collect()).await?;
-        let mut import = Import {
-            target: self,
-            id: time::random_u64(),
-            contents: Contents::default(),
-            staged: BTreeMap::new(),
-        };
-        let imported = import.run(&mut archive, options).await;
-        if imported.is_err()
-            && let Err(error) = import.discard().await
-        {
-            ponos_engine::log!(debug, scope = self.scope, %error, "the staging keys of a failed import are left to expire");
-        }
-        imported
+        Ok(Box::new(Import { target: self, id: time::random_u64(), staged: BTreeMap::new() }))
     }
 
     async fn unlink(&self, keys: Vec<Vec<u8>>) -> Result<()> {
@@ -66,43 +51,52 @@ impl ScopeKeys {
     }
 }
 
-impl Import<'_> {
-    async fn run(&mut self, archive: &mut Archive<impl Read>, options: ImportOptions) -> Result<Transfer> {
-        let changed = self.stage(archive).await.map_err(|error| error.with_maybe_applied(false))?;
-        let changed = export::owners(&self.target.scope, changed.iter());
-        export::check_unchanged(&changed, &options)?;
-        self.commit().await?;
-        Ok(self.contents.summary(self.target.objects(self.staged.keys()), archive.bytes, changed))
-    }
-
-    /// Writes all pages; returns the keys that changed during the export.
-    async fn stage(&mut self, archive: &mut Archive<impl Read>) -> Result<Vec<String>> {
-        loop {
-            let (Page { key_type, key, items }, ttl) = match archive.next_frame()? {
-                Frame::Page(mut page, ttl) => {
-                    page.end_run();
-                    (page, ttl)
-                }
-                Frame::End(changed) => return Ok(changed),
-            };
+impl Target for Import {
+    fn stage(&mut self, mut page: Page, ttl: u64) -> Reply<'_, ()> {
+        Box::pin(async move {
+            page.end_run();
+            let Page { key_type, key, items } = page;
             if items.is_empty() {
-                continue;
+                return Ok(());
             }
-            let (staging, mut args) = (self.staging(&key), Args::default());
+            let staging = self.staging(&key);
+            let mut args = Args::default();
             args.push(key_type.name());
             args.push_number(u8::from(self.staged.contains_key(&key)));
-            let (_, count) =
-                self.staged.entry(key.clone()).or_insert_with(|| (ttl, ItemCount::new(key_type)));
-            self.contents.add(&key, &items, count);
+            let (_, count) = self.staged.entry(key).or_insert_with(|| (ttl, ItemCount::new(key_type)));
+            for item in items.chunks(key_type.width()) {
+                count.add(item);
+            }
             items.iter().for_each(|item| args.push(item));
-            self.call(&STAGE_IMPORT, &[staging], &args).await?;
-        }
+            self.call(&STAGE_IMPORT, &[staging], &args).await
+        })
     }
 
-    async fn commit(&self) -> Result<()> {
+    fn commit(&self) -> Reply<'_, Vec<ObjectInfo>> {
+        Box::pin(async move {
+            self.rename_all().await?;
+            Ok(self.target.objects(self.staged.keys()))
+        })
+    }
+
+    fn discard(&self) -> Reply<'_, ()> {
+        Box::pin(self.target.unlink(self.staged.keys().map(|key| self.staging(key)).collect()))
+    }
+
+    fn undo(&self) -> Reply<'_, ()> {
+        Box::pin(self.target.unlink(self.staged.keys().map(|key| self.target.full_name(key)).collect()))
+    }
+}
+
+impl Import {
+    async fn rename_all(&self) -> Result<()> {
         let present = self.target.list().await?;
         if present.iter().any(|key| names::is_head(key)) {
             return Err(not_empty());
+        }
+        // A script without keys would have no hash slot.
+        if self.staged.is_empty() {
+            return Ok(());
         }
         for (key, (_, count)) in &self.staged {
             if !has_count(&self.target.link, &self.staging(key), count).await? {
@@ -126,10 +120,6 @@ impl Import<'_> {
             Value::Int(0) => Err(not_empty()),
             _ => Err(lost()),
         }
-    }
-
-    async fn discard(&self) -> Result<()> {
-        self.target.unlink(self.staged.keys().map(|key| self.staging(key)).collect()).await
     }
 
     fn staging(&self, key: &str) -> Vec<u8> {

@@ -18,10 +18,11 @@ use crate::records::{self, u64_at};
 use crate::rows::{Key, Range};
 use crate::transaction::{Limit, Transaction};
 
-const PAGE: Limit = Limit { rows: 400, bytes: 256 << 10 };
+/// The size of a page.
+pub const PAGE: Limit = Limit { rows: 400, bytes: 256 << 10 };
 
 /// The parts of a pool's keys, in the order of its tables.
-pub(super) const POOL_PARTS: [&str; 6] = ["t", "m", "l", "r", "i", "h"];
+pub const POOL_PARTS: [&str; 6] = ["t", "m", "l", "r", "i", "h"];
 
 /// Where the export of an object goes on. The default is its beginning.
 #[derive(Clone, Debug, Default)]
@@ -50,7 +51,7 @@ pub fn pages(tx: &Transaction<'_>, object: &Object, cursor: &Cursor) -> Result<O
         match object.kind() {
             Kind::Map => out.map_head(tx, &Map::find(tx, object)?.unwrap_or_default()),
             Kind::Stream => out.stream_head(tx, &Stream::or_empty(tx, object)?)?,
-            Kind::Pool => out.pool_fence(),
+            Kind::Pool => out.pages.push(pool_fence(object.name())),
         }
         let next = Some(Cursor { table: Some(0), from: Vec::new() });
         return Ok(Some(Pages { pages: out.pages, has_heartbeats: false, next }));
@@ -68,6 +69,18 @@ pub fn pages(tx: &Transaction<'_>, object: &Object, cursor: &Cursor) -> Result<O
     let has_heartbeats =
         matches!((object.kind(), table), (Kind::Stream, log::BEATS) | (Kind::Pool, pool::HEARTBEATS));
     Ok(Some(Pages { pages: out.pages, has_heartbeats, next }))
+}
+
+/// The cells that keep clients of format 2 out of a pool: see `lua/pool/fence.lua`.
+#[must_use]
+pub fn pool_fence(name: &str) -> Page {
+    let cells = [
+        [format2::FORMAT_CELL.into(), BASE_FORMAT.to_string().into()],
+        [format2::VERSION_CELL.into(), "1".into()],
+        [format2::ASSIGNMENTS_CELL.into(), copy(&format2::FENCED_VERSION.to_be_bytes())],
+    ];
+    let key = KeyName { kind: Kind::Pool, name, part: "b", group: None }.to_string();
+    Page { key_type: KeyType::Hash, key, items: cells.concat() }
 }
 
 fn copy(bytes: &[u8]) -> Bytes {
@@ -191,13 +204,6 @@ impl Output<'_> {
                 _ => self.add("i", ["\u{1}".into(), value]),
             }
         }
-    }
-
-    /// The cells that keep clients of format 2 out of a pool: see `lua/pool/fence.lua`.
-    fn pool_fence(&mut self) {
-        self.add("b", [format2::FORMAT_CELL.into(), BASE_FORMAT.to_string().into()]);
-        self.add("b", [format2::VERSION_CELL.into(), "1".into()]);
-        self.add("b", [format2::ASSIGNMENTS_CELL.into(), copy(&format2::FENCED_VERSION.to_be_bytes())]);
     }
 
     fn pool_rows(&mut self, table: usize, rows: Vec<(Key, Bytes)>) {

@@ -9,9 +9,9 @@ use ponos_model::policy::PolicyRecord;
 use ponos_model::stream::group::Request;
 use ponos_model::stream::record::EventId;
 use ponos_pool_model::pool::command::{Command, Open, Reply};
-use ponos_pool_model::pool::history;
 use ponos_pool_model::pool::records::Settings;
 use ponos_pool_model::pool::store::Table;
+use ponos_pool_model::pool::{DIRECTORY_FORMAT, history};
 
 use super::catalog::{self, CATALOG, Entry, Numbers, STAGED};
 use super::command::ImportCommand;
@@ -288,7 +288,7 @@ fn commit_pool(tx: &mut Transaction<'_>, pool: &Pool, object: &Object) -> Result
     // An existing pool ignores these settings, and answers with its state.
     let open = Command::Open(Open { migrating: false, settings: Settings::default() });
     match pool::apply(tx, object, &open)? {
-        Reply::Opened(Open { migrating: false, .. }) => {}
+        Reply::Opened(Open { migrating: false, .. }) | Reply::Unreadable(DIRECTORY_FORMAT) => {}
         Reply::Opened(_) => return Err(other_format(object.name())),
         _ => {
             let name = quoted(object.name());

@@ -19,7 +19,7 @@ fn entry(task: &Task, archived: &Archived) -> Key {
 }
 
 impl Machine<'_> {
-    fn archive_size(&self) -> Archive {
+    pub(super) fn archive_size(&self) -> Archive {
         self.record(keys::ARCHIVE).unwrap_or_default()
     }
 
@@ -52,11 +52,15 @@ impl Machine<'_> {
             self.collect(&keys::parts(task).then(part::INPUT));
             self.collect(&keys::parts(task).then(part::SHARED_INPUT));
         }
-        let archived = Archived { is_workflow, size, body };
-        self.put(&keys::archived(task.head.at), archived.encode());
-        self.store.insert(entry(task, &archived));
-        *archive.shelf_bytes(is_workflow) += size;
+        self.put_archived(&mut archive, task, &Archived { is_workflow, size, body });
         self.save_trimmed(archive);
+    }
+
+    /// The caller saves the size of the archive.
+    pub(super) fn put_archived(&mut self, archive: &mut Archive, task: &Task, archived: &Archived) {
+        self.put(&keys::archived(task.head.at), archived.encode());
+        self.store.insert(entry(task, archived));
+        *archive.shelf_bytes(archived.is_workflow) += archived.size;
     }
 
     /// To be called before a task is deleted or resumed that is done or cancelled.

@@ -35,11 +35,7 @@ impl Machine<'_> {
 
     fn holder_of(&self, spec: &Spec) -> Option<TaskId> {
         let Holder { until, id } = self.record(&keys::unique(spec))?;
-        let holds = |holder: Task| match holder.spec.hold {
-            Hold::Start => holder.is_fresh(),
-            Hold::End => !holder.head.state.has_ended(),
-            Hold::None | Hold::Time => false,
-        };
+        let holds = |holder: Task| holder.holds_name();
         (until > self.now || (until == 0 && self.task(&*id).is_some_and(holds))).then_some(id)
     }
 

@@ -47,7 +47,7 @@ impl Machine<'_> {
     }
 
     /// Runs a timer. Returns about how many tasks it has handled.
-    fn fire(&mut self, timer: Timer, subject: &[u8]) -> usize {
+    pub(super) fn fire(&mut self, timer: Timer, subject: &[u8]) -> usize {
         let now = self.now;
         match timer {
             Timer::Balance => self.ask_for_balance(subject),

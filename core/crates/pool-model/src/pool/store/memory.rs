@@ -1,4 +1,4 @@
-//! The store on which tests run the machine of pools.
+//! The store on which tests and repartitions run the machine of pools.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,8 +8,9 @@ use ponos_model::hash::FixedMap;
 use super::{Store, Table};
 use crate::pool::WorkerId;
 use crate::pool::keys::Key;
+use crate::pool::wire::Wire;
 
-/// A store in memory, for tests.
+/// A store in memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MemoryStore {
     /// In the order of [`Table`].
@@ -18,6 +19,20 @@ pub struct MemoryStore {
     pub index: BTreeSet<Key>,
     /// The heartbeats.
     pub heartbeats: BTreeMap<WorkerId, u64>,
+}
+
+impl MemoryStore {
+    pub(crate) const fn records(&self) -> &FixedMap<Key, Bytes> {
+        &self.tables[Table::Records as usize]
+    }
+
+    pub(crate) fn record<T: Wire>(&self, key: &[u8]) -> Option<T> {
+        T::decode(self.get(Table::Records, key)?)
+    }
+
+    pub(crate) fn put(&mut self, key: &[u8], value: Bytes) {
+        self.set(Table::Records, key, Some(value));
+    }
 }
 
 impl Store for MemoryStore {

@@ -4,4 +4,5 @@ mod audit;
 mod format;
 mod merged;
 mod random;
+mod repartition;
 mod rules;

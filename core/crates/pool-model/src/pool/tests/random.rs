@@ -196,6 +196,13 @@ fn run(seed: u64) -> BTreeSet<u8> {
             seen.extend(watched.pool.store.index.iter().map(|entry| entry[0]));
         }
     }
+    finish(watched.pool, watched.fence);
+    seen
+}
+
+/// Lets all tasks end, with fences above this one, and checks that they leave no trace.
+pub(super) fn finish(pool: Traffic, fence: u64) {
+    let mut watched = Watched { pool, fence, called: BTreeSet::new() };
     watched.empty();
     audit::check(&watched.pool);
     // Only the header, the settings (also of the archive and of `on_dead`), the retention,
@@ -208,7 +215,6 @@ fn run(seed: u64) -> BTreeSet<u8> {
     let left: Vec<_> =
         records.chain(entries).chain(accounts).map(|key| key.escape_ascii().to_string()).collect();
     assert_eq!(left, [""; 0]);
-    seen
 }
 
 #[test]
