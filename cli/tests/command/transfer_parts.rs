@@ -9,7 +9,7 @@ use ponos::pool::{
     BatchOptions, Handlers, Job, Limit, Resident, ScheduleOptions, TaskOptions, TaskState, When, While, Whose,
 };
 use ponos::{Error, ErrorKind, ImportOptions, Ponos, Pool, PoolOptions, Result};
-use ponos_test_support::{Cluster, PostgresServer, STEADY, soon};
+use ponos_test_support::{Cluster, STEADY, soon};
 
 use crate::mails::{named, reaches};
 use crate::support::{Folder, Site, run, run_with};
@@ -122,8 +122,8 @@ async fn finish_work(pool: &Pool) -> Result<()> {
 }
 
 /// Each import takes the export of the one before it.
-async fn work_goes_on_with_any_parts(url: &str) -> Result<()> {
-    let mut file = begun_work(&Ponos::open("memory://").await?).await?;
+async fn work_goes_on_with_any_parts(test: &str, url: &str) -> Result<()> {
+    let mut file = begun_work(&Ponos::open(&format!("memory://before-{test}")).await?).await?;
     let client = Ponos::open(url).await?;
     for (name, option, parts) in [("a", Some(4), 4), ("b", None, 4), ("c", Some(3), 3), ("d", Some(1), 1)] {
         let scope = client.scope(name);
@@ -141,33 +141,25 @@ async fn work_goes_on_with_any_parts(url: &str) -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn work_goes_on_with_any_parts_in_memory() -> Result<()> {
-    work_goes_on_with_any_parts("memory://").await
+    work_goes_on_with_any_parts("memory", "memory://any-parts").await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn work_goes_on_with_any_parts_on_redis() -> Result<()> {
     let site = Site::start().await;
-    work_goes_on_with_any_parts(&site.server.url()).await
+    work_goes_on_with_any_parts("redis", &site.server.url()).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "make ci: it is slow"]
 async fn an_export_of_a_cluster_names_a_part_that_is_down() -> Result<()> {
     let mut cluster = Cluster::start(0, STEADY);
-    work_goes_on_with_any_parts(&cluster.url()).await?;
+    work_goes_on_with_any_parts("cluster", &cluster.url()).await?;
     let other = (cluster.primary("a") + 1) % cluster.nodes.len();
     cluster.nodes[other].kill();
     let failed = run(&cluster.url(), "export a -");
     assert!(failed.err.contains("of 4 is missing") && failed.out.is_empty(), "{failed:?}");
     Ok(())
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn scratch_sql() -> Result<()> {
-    let folder = Folder::new("scratch");
-    work_goes_on_with_any_parts(&format!("sqlite://{}", folder.path("a.db"))).await?;
-    let server = PostgresServer::start();
-    work_goes_on_with_any_parts(&server.url()).await
 }
 
 async fn site_with_four_parts() -> Result<Site> {
@@ -215,7 +207,7 @@ impl Read for Rival<'_> {
 async fn a_failed_import_leaves_no_parts_and_harms_none() -> Result<()> {
     let site = site_with_four_parts().await?;
     let file = export(&site.server.url(), "mails");
-    for client in [&site.client, &Ponos::open("memory://").await?] {
+    for client in [&site.client, &Ponos::open("memory://failed-import").await?] {
         let copy = client.scope("copy");
         let truncated = copy.import(&mut &file[..file.len() - 1], with_parts(None)).await;
         assert_eq!(truncated.unwrap_err().kind(), ErrorKind::Invalid);

@@ -361,8 +361,7 @@ impl Engine for Redis {
                 .filter_map(|key| key.split_once("}:"))
                 .filter(|(_, key)| names::is_head(key));
             let mut listing = Listing::default();
-            listing.objects =
-                heads.filter_map(|(scope, key)| ponos_engine::export::owner(scope, key)).collect();
+            listing.objects = heads.filter_map(|(scope, key)| export::owner(scope, key)).collect();
             listing.unreachable = found.unreachable.iter().map(ToString::to_string).collect();
             Ok(listing)
         })

@@ -7,7 +7,7 @@ use ponos_model::error::{Error, Result, quoted};
 use ponos_model::parts::Part;
 use ponos_pool_model::pool::repartition::{Refusal, Stores, repartition};
 use ponos_pool_model::pool::store::MemoryStore;
-use ponos_store::machine::export::{PAGE, POOL_PARTS, pool_fence};
+use ponos_store::machine::export::{PAGE_BYTES, PAGE_ITEMS, POOL_PARTS, pool_fence};
 use ponos_store::object::Kind;
 use ponos_store::records::export::{KeyName, KeyType, Page};
 
@@ -85,10 +85,10 @@ fn paginate(
     std::iter::from_fn(move || {
         let mut page = Page { key_type, key: key.to_string(), items: Vec::new() };
         let mut bytes = 0;
-        for item in items.by_ref().take(PAGE.rows) {
+        for item in items.by_ref().take(PAGE_ITEMS) {
             bytes += item.iter().map(Bytes::len).sum::<usize>();
             page.items.extend(item);
-            if bytes >= PAGE.bytes {
+            if bytes >= PAGE_BYTES {
                 break;
             }
         }

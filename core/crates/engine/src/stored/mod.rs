@@ -269,7 +269,7 @@ impl Engine for StoredEngine {
     }
 
     fn export<'a>(&'a self, scope: &'a str, file: &'a mut (dyn io::Write + Send)) -> Reply<'a, Transfer> {
-        Box::pin(async move { crate::export::save(self.store()?, scope, file).await })
+        Box::pin(async move { export::save(self.store()?, scope, file).await })
     }
 
     fn import<'a>(
@@ -278,9 +278,7 @@ impl Engine for StoredEngine {
         file: &'a mut (dyn io::Read + Send),
         options: ImportOptions,
     ) -> Reply<'a, Transfer> {
-        Box::pin(
-            async move { crate::export::restore(self.store()?, scope, file, &options, self.now()).await },
-        )
+        Box::pin(async move { export::restore(self.store()?, scope, file, &options, self.now()).await })
     }
 
     fn backup<'a>(&'a self, file: &'a Path) -> Reply<'a, ()> {

@@ -18,8 +18,11 @@ use crate::records::{self, u64_at};
 use crate::rows::{Key, Range};
 use crate::transaction::{Limit, Transaction};
 
-/// The size of a page.
-pub const PAGE: Limit = Limit { rows: 400, bytes: 256 << 10 };
+/// The most items of a page.
+pub const PAGE_ITEMS: usize = 400;
+/// A page ends when it has this many bytes.
+pub const PAGE_BYTES: usize = 256 << 10;
+const PAGE: Limit = Limit { rows: PAGE_ITEMS, bytes: PAGE_BYTES };
 
 /// The parts of a pool's keys, in the order of its tables.
 pub const POOL_PARTS: [&str; 6] = ["t", "m", "l", "r", "i", "h"];

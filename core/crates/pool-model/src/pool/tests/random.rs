@@ -206,10 +206,10 @@ pub(super) fn finish(pool: Traffic, fence: u64) {
     watched.empty();
     audit::check(&watched.pool);
     // Only the header, the settings (also of the archive and of `on_dead`), the retention,
-    // the assignments, the tallies, the notes, the priorities and the workers are left.
+    // the assignments, the tallies, the notes, the priorities, the records of grants and the workers are left.
     let records = watched.pool.store.tables[Table::Records as usize]
         .keys()
-        .filter(|key| !b"HXCgFGaKMwYIUV".contains(&key[0]));
+        .filter(|key| !b"HXCgFGaKMwYIUVQZ".contains(&key[0]));
     let entries = watched.pool.store.index.iter().filter(|entry| !b"MiTvP".contains(&entry[0]));
     let accounts = watched.pool.store.tables[Table::Accounts as usize].keys().filter(|key| key[0] != b'T');
     let left: Vec<_> =
