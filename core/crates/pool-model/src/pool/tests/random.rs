@@ -196,19 +196,25 @@ fn run(seed: u64) -> BTreeSet<u8> {
             seen.extend(watched.pool.store.index.iter().map(|entry| entry[0]));
         }
     }
+    finish(watched.pool, watched.fence);
+    seen
+}
+
+/// Lets all tasks end, with fences above this one, and checks that they leave no trace.
+pub(super) fn finish(pool: Traffic, fence: u64) {
+    let mut watched = Watched { pool, fence, called: BTreeSet::new() };
     watched.empty();
     audit::check(&watched.pool);
     // Only the header, the settings (also of the archive and of `on_dead`), the retention,
-    // the assignments, the tallies, the notes, the priorities and the workers are left.
+    // the assignments, the tallies, the notes, the priorities, the records of grants and the workers are left.
     let records = watched.pool.store.tables[Table::Records as usize]
         .keys()
-        .filter(|key| !b"HXCgFGaKMwYIUV".contains(&key[0]));
+        .filter(|key| !b"HXCgFGaKMwYIUVQZ".contains(&key[0]));
     let entries = watched.pool.store.index.iter().filter(|entry| !b"MiTvP".contains(&entry[0]));
     let accounts = watched.pool.store.tables[Table::Accounts as usize].keys().filter(|key| key[0] != b'T');
     let left: Vec<_> =
         records.chain(entries).chain(accounts).map(|key| key.escape_ascii().to_string()).collect();
     assert_eq!(left, [""; 0]);
-    seen
 }
 
 #[test]
