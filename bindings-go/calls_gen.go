@@ -3721,6 +3721,9 @@ type Stream[T any] struct{ coded[T] }
 //     and groups. Default: the stored one, or none.
 //   - [SlidingTTL]: a time to live of the whole stream that each publish renews. Default: the stored one, or none.
 //   - [Persist]: removes the time to live of the whole stream.
+//   - [Parts]: divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its shards. The key of an event
+//     decides its part, and order holds within a key. Another number than the stored one is refused. Default: the stored
+//     number, or 1.
 func (o opener) Stream(ctx context.Context, name string, options ...StreamOption) (*Stream[[]byte], error) {
 	codec, given := o.opening(named(options))
 	read := func(a *answer) *Stream[[]byte] {
@@ -3991,7 +3994,7 @@ func (r *Reader[T]) Batches(ctx context.Context, max int) iter.Seq2[[]Item[T], e
 }
 
 // Position returns the position of the reader. Another reader that starts there continues after the last item that this
-// one has returned.
+// one has returned. In a stream with parts, it has an id for each part.
 func (r *Reader[T]) Position() EventID { return local(r.handle, "reader.position", word[EventID]) }
 
 // Close closes the reader. Loops that wait end. The error is always nil.

@@ -922,6 +922,11 @@ func WhenBehind(what Behind) StreamOption { return option{"when_behind", string(
 // by a user who may only read.
 func Inspect() Access { return option{"inspect", true} }
 
+// Parts: divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its shards. The key of an event
+// decides its part, and order holds within a key. Another number than the stored one is refused. Default: the stored
+// number, or 1.
+func Parts(n int) StreamOption { return option{"parts", n} }
+
 // Slots: into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default: the
 // stored number, or 1,024.
 func Slots(n int) PoolOption { return option{"slots", n} }

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "eaa009dad642102c"
+var schema = "3fa0ef0642375688"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -953,7 +953,8 @@ type GroupDetails struct {
 	DeadLetter string
 	// Paused: whether it is paused.
 	Paused bool
-	// Position: up to which event it has settled all.
+	// Position: up to which event it has settled all. With parts, its number counts over all of them, and it is not the id
+	// of an event.
 	Position EventID
 	// Causes: each cause for which its events wait, with their number; the first to remove comes first.
 	Causes []Why
@@ -1769,7 +1770,7 @@ type SeekPreview struct {
 	// IsExact: whether these numbers are exact. With topics, or with order by key, they are upper bounds.
 	IsExact bool
 	// Position: the place that they are for. Seek behind it, so that events which are published meanwhile do not move that
-	// place.
+	// place. With parts it is only a count, which a seek refuses.
 	Position EventID
 }
 
@@ -1955,9 +1956,11 @@ type StreamInfo struct {
 	Len uint64
 	// Bytes: how many bytes they take.
 	Bytes uint64
-	// First: the first event that it still contains.
+	// First: the first event that it still contains. With parts, its number counts over all of them, and it is not the id
+	// of an event.
 	First EventID
-	// Last: the last event that was published.
+	// Last: the last event that was published. With parts, its number counts over all of them, and it is not the id of an
+	// event.
 	Last EventID
 	// Groups: its groups, by name.
 	Groups []GroupInfo
@@ -1976,6 +1979,8 @@ type StreamInfo struct {
 	SlidingTTL time.Duration
 	// Expires: when its time to live ends.
 	Expires time.Time
+	// Parts: the number of its parts.
+	Parts int
 }
 
 func readStreamInfo(a *answer) (r StreamInfo) {
@@ -1994,6 +1999,7 @@ func readStreamInfo(a *answer) (r StreamInfo) {
 	r.TTL = a.duration()
 	r.SlidingTTL = a.duration()
 	r.Expires = a.time()
+	r.Parts = int(a.u64())
 	return r
 }
 

@@ -3955,6 +3955,7 @@ impl Options for api::StreamOptions {
         ("ttl", None),
         ("sliding_ttl", None),
         ("persist", None),
+        ("parts", None),
         ("scope", Some(<String as Argument>::WANTED)),
     ];
 
@@ -3968,6 +3969,7 @@ impl Options for api::StreamOptions {
             ttl: args.option("ttl")?,
             sliding_ttl: args.option("sliding_ttl")?,
             persist: args.option("persist")?,
+            parts: args.option("parts")?,
             scope: args.option("scope")?,
         })
     }
@@ -4858,6 +4860,7 @@ impl From<api::StreamInfo> for Plain {
             of.ttl.into(),
             of.sliding_ttl.into(),
             of.expires.into(),
+            of.parts.into(),
         ])
     }
 }

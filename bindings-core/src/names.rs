@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "eaa009dad642102c";
+pub(crate) const SCHEMA: &str = "3fa0ef0642375688";
 
 /// The options whose names in Go are more than a change of case.
 pub(crate) const GO_NAMES: &[(&str, &str)] = &[
@@ -128,6 +128,7 @@ pub(crate) const NAMES: &[&str] = &[
     "overlap",
     "park",
     "partitions",
+    "parts",
     "password",
     "path_prefix",
     "pattern",

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::Mutex;
-use ponos::stream::{Item, Merged, MergedReader};
+use ponos::stream::{Bookmark, Item, Merged, MergedReader};
 use ponos::{Event, EventId, Reader, Result, Watcher};
 use ponos_apps::{Received, Subscription};
 use tokio::sync::{Notify, OnceCell};
@@ -165,13 +165,22 @@ impl SharedWatcher {
     }
 }
 
+/// Where a reader was around the items that were taken last.
+#[derive(Debug)]
+struct Trail {
+    before: Bookmark,
+    /// The position behind each item, in its part.
+    steps: Vec<EventId>,
+    after: Bookmark,
+}
+
 /// A reader that says where it is.
 #[derive(Debug)]
 pub struct Reading {
     reader: Reader,
     /// With a filter, one wait may pass over the whole stream.
     has_filter: bool,
-    trail: Arc<Mutex<Vec<EventId>>>,
+    trail: Arc<Mutex<Trail>>,
 }
 
 impl Source for Reading {
@@ -189,12 +198,13 @@ impl Source for Reading {
     }
 
     fn take(&mut self, max: usize) -> Vec<Item> {
-        let before = self.reader.position();
+        let before = self.reader.bookmark();
         let items = self.reader.try_next_batch(max);
         let mut trail = self.trail.lock();
-        trail.clear();
-        trail.push(before);
-        trail.extend(items.iter().map(Item::position));
+        trail.before = before;
+        trail.steps.clear();
+        trail.steps.extend(items.iter().map(Item::position));
+        trail.after = self.reader.bookmark();
         items
     }
 }
@@ -203,31 +213,40 @@ impl Source for Reading {
 #[derive(Debug)]
 pub struct SharedReader {
     pub(crate) shared: Shared<Reading>,
-    /// Where it was before what was taken last, and after each of it.
-    trail: Arc<Mutex<Vec<EventId>>>,
+    trail: Arc<Mutex<Trail>>,
 }
 
 impl SharedReader {
     /// Takes a reader of the stream of this name over.
     #[must_use]
     pub fn read(reader: Reader, stream: &str, has_filter: bool) -> Arc<Self> {
-        let trail = Arc::new(Mutex::new(vec![reader.position()]));
+        let trail = Arc::new(Mutex::new(Trail {
+            before: reader.bookmark(),
+            steps: Vec::new(),
+            after: reader.bookmark(),
+        }));
         let shared = Shared::new(Reading { reader, has_filter, trail: trail.clone() }, stream);
         Arc::new(Self { shared, trail })
     }
 
     /// Where a program is that was not told yet of so many items of those taken last.
     #[must_use]
-    pub fn position(&self, untold: usize) -> EventId {
+    pub fn position(&self, untold: usize) -> Bookmark {
         if untold == 0
             && let Ok(source) = self.shared.source.try_lock()
             && let Some(reading) = &*source
         {
             // It may have passed by events that nobody wants.
-            return reading.reader.position();
+            return reading.reader.bookmark();
         }
         let trail = self.trail.lock();
-        trail[(trail.len() - 1).saturating_sub(untold)]
+        if untold == 0 {
+            return trail.after.clone();
+        }
+        let mut position = trail.before.clone();
+        let told = trail.steps.len().saturating_sub(untold);
+        trail.steps[..told].iter().for_each(|step| position.advance(*step));
+        position
     }
 }
 

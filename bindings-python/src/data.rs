@@ -193,7 +193,8 @@ impl StreamEvent {
         Duration::from_millis(self.of.at()).as_secs_f64()
     }
 
-    /// Its number in the stream. Numbers are contiguous, and start at 1 again if the stream is deleted.
+    /// Its number in the stream. Numbers are contiguous, and start at 1 again if the stream is deleted. Each part has
+    /// its own.
     #[getter]
     fn seq(&self) -> u64 {
         self.of.seq()

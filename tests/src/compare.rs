@@ -51,8 +51,11 @@ pub fn difference(expected: &Value, actual: &Value) -> Option<String> {
     }
 }
 
-/// The number in the stream of an event with this id.
+/// The number in the stream of an event with this id; of a position in several parts, the sum.
 fn number(id: &str) -> Option<u64> {
+    if id.contains(',') {
+        return id.split(',').map(number).sum();
+    }
     let (generation, number) = id.split_once('-')?;
     generation.parse::<u64>().ok().and_then(|_| number.parse().ok())
 }

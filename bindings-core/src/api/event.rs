@@ -152,7 +152,7 @@ impl StreamEvent {
 
 /// # What follows from them
 impl StreamEvent {
-    /// Its number in the stream. Numbers are contiguous, and start at 1 again if the stream is deleted.
+    /// Its number in the stream. Numbers are contiguous, and start at 1 again if the stream is deleted. Each part has its own.
     #[must_use]
     pub const fn seq(&self) -> u64 {
         self.0.id().seq

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use ponos::stream::{CancelLevel, Item, Order, Start, Ticket};
+use ponos::stream::{CancelLevel, Item, Order, Ticket};
 use ponos::{Delivery, Error, Result, StepBuilder};
 
-use crate::args::{Max, Tickets};
+use crate::args::{Max, Start, Tickets};
 use crate::stopped::{EVENT, stopped};
 
 /// A consumer of a group. The consumers of a group share the events of a stream. Acknowledge each event, or
@@ -195,7 +195,11 @@ impl SinkOptions {
         // A list cannot be told from none, and who says neither joins the group as it is.
         options.topics = Some(self.topics).filter(|topics| !topics.is_empty());
         options.backoff = Some(self.backoff).filter(|pauses| !pauses.is_empty());
-        options.from = self.from.unwrap_or_default();
+        match self.from {
+            Some(Start::At(start)) => options.from = start,
+            Some(Start::Behind(bookmark)) => options = options.behind(bookmark),
+            None => {}
+        }
         options.order = match (self.order, self.partitions) {
             (Some(Ordering::Key), partitions) => Some(Order::ByKey(partitions.unwrap_or(Order::PARTITIONS))),
             (_, Some(partitions)) => {

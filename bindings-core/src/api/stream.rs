@@ -4,11 +4,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ponos::model::map::value::Deadline;
-use ponos::stream::{GroupInfo, Item, MAX_WAIT, Message, Published, Start, WhenBehind, merge};
+use ponos::stream::{GroupInfo, Item, MAX_WAIT, Message, Published, WhenBehind, merge};
 use ponos::{EventId, Result, Statement};
 
 use super::{ServeOptions, Serving, Sink, SinkOptions};
-use crate::args::{Asker, Headers, Max, Needed, Value, object_ttl};
+use crate::args::{Asker, Headers, Max, Needed, Start, Value, object_ttl};
 use crate::source::{SharedMerged, SharedReader};
 
 /// A stream: a log of events that any number of readers and consumer groups can read.
@@ -40,6 +40,9 @@ pub struct StreamOptions {
     pub sliding_ttl: Option<Duration>,
     /// Removes the time to live of the whole stream.
     pub persist: bool,
+    /// Divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its shards. The key of an event decides its part,
+    /// and order holds within a key. Another number than the stored one is refused. Default: the stored number, or 1.
+    pub parts: Option<usize>,
     /// The scope of the stream. Maps and streams of one scope can be changed together in one atomic step.
     pub scope: Needed<String>,
 }
@@ -51,9 +54,9 @@ pub struct StreamInfo {
     pub len: u64,
     /// How many bytes they take.
     pub bytes: u64,
-    /// The first event that it still contains.
+    /// The first event that it still contains. With parts, its number counts over all of them, and it is not the id of an event.
     pub first: Option<EventId>,
-    /// The last event that was published.
+    /// The last event that was published. With parts, its number counts over all of them, and it is not the id of an event.
     pub last: Option<EventId>,
     /// Its groups, by name.
     pub groups: Vec<GroupInfo>,
@@ -71,6 +74,8 @@ pub struct StreamInfo {
     pub sliding_ttl: Option<Duration>,
     /// When its time to live ends.
     pub expires: Option<Deadline>,
+    /// The number of its parts.
+    pub parts: usize,
 }
 
 /// How an event is published.
@@ -310,6 +315,7 @@ impl Stream {
             ttl: settings.ttl.fixed(),
             sliding_ttl: settings.ttl.sliding(),
             expires: settings.expires,
+            parts: self.0.parts(),
         }))
     }
 
@@ -332,6 +338,7 @@ impl StreamOptions {
     pub(super) fn core(self, codec: String) -> Result<ponos::StreamOptions> {
         let mut options = ponos::StreamOptions::default().codec(&codec);
         options.inspect = self.inspect;
+        options.parts = self.parts;
         if let Some(events) = self.max_len {
             options = options.max_len(events);
         }
@@ -366,7 +373,11 @@ impl PublishOptions {
 impl ReaderOptions {
     fn core(self) -> ponos::stream::ReaderOptions {
         let mut options = ponos::stream::ReaderOptions::default().topics(self.topics);
-        options.from = self.from.unwrap_or_default();
+        match self.from {
+            Some(Start::At(start)) => options.from = start,
+            Some(Start::Behind(bookmark)) => options = options.behind(bookmark),
+            None => {}
+        }
         options.replay = self.replay;
         options
     }
@@ -399,9 +410,9 @@ impl Reader {
     }
 
     /// Returns the position of the reader. Another reader that starts there continues after the last item
-    /// that this one has returned.
-    pub fn position(&self, untold: Option<usize>) -> Result<EventId> {
-        Ok(self.0.position(untold.unwrap_or(0)))
+    /// that this one has returned. In a stream with parts, it has an id for each part.
+    pub fn position(&self, untold: Option<usize>) -> Result<String> {
+        Ok(self.0.position(untold.unwrap_or(0)).to_string())
     }
 }
 

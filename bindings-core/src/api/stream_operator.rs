@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use ponos::model::map::value::Deadline;
-use ponos::stream::{GroupDetails, GroupSample, PendingEvent, Redriven, SeekPreview, Start};
+use ponos::stream::{GroupDetails, GroupSample, PendingEvent, Redriven, SeekPreview};
 use ponos::{Bytes, EventId, Result, Why};
 
 use super::Stream;
-use crate::args::Headers;
+use crate::args::{Headers, Start};
 
 /// An event with its stored bytes, which no codec has decoded.
 pub struct StoredEvent {
@@ -76,7 +76,7 @@ impl Stream {
             headers: Headers(event.headers().map(|(name, value)| (name.to_owned(), value)).collect()),
             payload: event.payload(),
         };
-        Ok(self.0.events(start, max).await?.into_iter().map(stored).collect())
+        Ok(self.0.events(start.single()?, max).await?.into_iter().map(stored).collect())
     }
 
     /// Returns the options, the position and the consumers of a group, and why its events wait.
@@ -98,7 +98,7 @@ impl Stream {
     ///
     /// *Errors*: `NotFound` if there is no such group. *Cost*: a few round trips.
     pub async fn preview_seek(self, group: String, start: Start) -> Result<SeekPreview> {
-        self.0.preview_seek(&group, start).await
+        self.0.preview_seek(&group, start.single()?).await
     }
 
     /// Lists the oldest `max` events that a group has taken and not settled.
@@ -150,7 +150,10 @@ impl Stream {
     ///
     /// *Errors*: `NotFound` if there is no such group. *Cost*: a few round trips.
     pub async fn seek(self, group: String, start: Start) -> Result<()> {
-        self.0.seek(&group, start).await
+        match start {
+            Start::At(start) => self.0.seek(&group, start).await,
+            Start::Behind(bookmark) => self.0.seek_behind(&group, &bookmark).await,
+        }
     }
 
     /// Settles a pending event for one group, without a dead letter; returns whether it was pending. Its handler is cancelled.

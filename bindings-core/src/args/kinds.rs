@@ -1,7 +1,7 @@
 //! Arguments that are more than a value: where to begin, what to choose, what is answered.
 
 use ponos::border::quoted;
-use ponos::stream::{REPLY_TO, Start, Ticket};
+use ponos::stream::{self, Bookmark, REPLY_TO, Ticket};
 use ponos::{Bytes, Error, EventId, Filter, From, Position, Result};
 
 use super::time::moment;
@@ -266,6 +266,27 @@ impl Argument for Tickets {
     }
 }
 
+/// Where to begin in a stream.
+#[derive(Clone, Debug)]
+pub enum Start {
+    /// At a place that any stream has.
+    At(stream::Start),
+    /// Behind the position of a reader in a stream with parts.
+    Behind(Bookmark),
+}
+
+impl Start {
+    /// For the calls that take no position of several parts.
+    pub(crate) fn single(self) -> Result<stream::Start> {
+        match self {
+            Self::At(start) => Ok(start),
+            Self::Behind(_) => {
+                Err(Error::invalid("only readers, groups and seek start at a position in several parts"))
+            }
+        }
+    }
+}
+
 /// A word, or a kind and what it needs, as a record of one field or as a pair.
 impl Argument for Start {
     const WANTED: &'static str = "a place of the stream";
@@ -284,17 +305,24 @@ impl Argument for Start {
             }
             other => return Err(mistyped("from", spoken().starts(), &other)),
         };
-        match (&*kind, given) {
-            ("first", None) => Ok(Self::First),
-            ("end", None) => Ok(Self::End),
-            ("behind", Some(id)) => EventId::read("behind", id).map(Self::Behind),
-            ("time", Some(at)) => moment("time", at).map(Self::Time),
-            ("last", Some(count)) => u64::read("last", count).map(Self::Last),
+        let start = match (&*kind, given) {
+            ("first", None) => Ok(stream::Start::First),
+            ("end", None) => Ok(stream::Start::End),
+            ("behind", Some(Plain::Text(text)))
+                if text.contains(',')
+                    && let Ok(bookmark) = text.parse() =>
+            {
+                return Ok(Self::Behind(bookmark));
+            }
+            ("behind", Some(id)) => EventId::read("behind", id).map(stream::Start::Behind),
+            ("time", Some(at)) => moment("time", at).map(stream::Start::Time),
+            ("last", Some(count)) => u64::read("last", count).map(stream::Start::Last),
             _ => {
                 let (name, starts) = (spoken().option("from"), spoken().starts());
                 Err(Error::invalid(format!("{name} must be {starts}, not {}", quoted(&kind))))
             }
-        }
+        };
+        start.map(Self::At)
     }
 }
 

@@ -12,7 +12,7 @@ use ponos::{Bytes, Error, Result};
 use crate::language::{Language, spoken};
 use crate::plain::{Misuse, Object, Plain};
 
-pub use kinds::{Asker, CallEnd, Defaults, Headers, Max, Payloads, Sum, Take, Tickets, Timestamp};
+pub use kinds::{Asker, CallEnd, Defaults, Headers, Max, Payloads, Start, Sum, Take, Tickets, Timestamp};
 pub(crate) use time::object_ttl;
 pub(crate) use txn::condition;
 pub use txn::{Compare, Part};

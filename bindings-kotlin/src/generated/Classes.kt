@@ -425,6 +425,9 @@ public class Client internal constructor(
      * @param slidingTtl A time to live of the whole stream that each publish renews. Default: the stored
      * one, or none.
      * @param persist Removes the time to live of the whole stream.
+     * @param parts Divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its
+     * shards. The key of an event decides its part, and order holds within a key. Another number than the
+     * stored one is refused. Default: the stored number, or 1.
      * @param scope The scope of the stream. Maps and streams of one scope can be changed together in one
      * atomic step.
      */
@@ -439,6 +442,7 @@ public class Client internal constructor(
         ttl: Duration? = null,
         slidingTtl: Duration? = null,
         persist: Boolean = false,
+        parts: Int? = null,
         scope: String = Unset.TEXT,
     ): Stream<T> {
         val options = listOf<Any?>(
@@ -450,6 +454,7 @@ public class Client internal constructor(
             ttl,
             slidingTtl,
             persist,
+            parts,
             Unset.orNull(scope),
         )
         val answer = handle.call("client.stream", name, codec.name, options)
@@ -6817,7 +6822,7 @@ public class Reader<T : Any> internal constructor(
 
     /**
      * Returns the position of the reader. Another reader that starts there continues after the last item
-     * that this one has returned.
+     * that this one has returned. In a stream with parts, it has an id for each part.
      */
     public val position: String
         get() = handle.now("reader.position", buffered).asText()

@@ -89,7 +89,10 @@ public open class StreamEvent<out T : Any> internal constructor(
     /** When it was published, by the engine's clock. For a delayed event, that is the end of its delay. */
     public val at: Instant get() = raw[5].asInstant()
 
-    /** Its number in the stream. Numbers are contiguous, and start at 1 again if the stream is deleted. */
+    /**
+     * Its number in the stream. Numbers are contiguous, and start at 1 again if the stream is deleted.
+     * Each part has its own.
+     */
     public val seq: Long get() = raw[6].asUnsigned()
 
     /** The payload as bytes. */
@@ -631,7 +634,10 @@ public data class GroupDetails internal constructor(
     val deadLetter: String?,
     /** Whether it is paused. */
     val paused: Boolean,
-    /** Up to which event it has settled all. */
+    /**
+     * Up to which event it has settled all. With parts, its number counts over all of them, and it is not
+     * the id of an event.
+     */
     val position: String,
     /** Each cause for which its events wait, with their number; the first to remove comes first. */
     val causes: List<Why>,
@@ -1470,7 +1476,7 @@ public data class SeekPreview internal constructor(
     val isExact: Boolean,
     /**
      * The place that they are for. Seek behind it, so that events which are published meanwhile do not
-     * move that place.
+     * move that place. With parts it is only a count, which a seek refuses.
      */
     val position: String,
 )
@@ -1662,9 +1668,15 @@ public data class StreamInfo internal constructor(
     val len: Long,
     /** How many bytes they take. */
     val bytes: Long,
-    /** The first event that it still contains. */
+    /**
+     * The first event that it still contains. With parts, its number counts over all of them, and it is
+     * not the id of an event.
+     */
     val first: String?,
-    /** The last event that was published. */
+    /**
+     * The last event that was published. With parts, its number counts over all of them, and it is not the
+     * id of an event.
+     */
     val last: String?,
     /** Its groups, by name. */
     val groups: List<GroupInfo>,
@@ -1685,6 +1697,8 @@ public data class StreamInfo internal constructor(
     val slidingTtl: Duration?,
     /** When its time to live ends. */
     val expires: Instant?,
+    /** The number of its parts. */
+    val parts: Int,
 )
 
 internal fun Any?.asStreamInfo(): StreamInfo {
@@ -1702,6 +1716,7 @@ internal fun Any?.asStreamInfo(): StreamInfo {
         ttl = raw[9]?.asDuration(),
         slidingTtl = raw[10]?.asDuration(),
         expires = raw[11]?.asInstant(),
+        parts = raw[12].asCount(),
     )
 }
 

@@ -133,7 +133,7 @@ export class Reader<T> extends Feed<StreamItem<T>> {
 
   /**
    * Returns the position of the reader. Another reader that starts there continues after the last item that
-   * this one has returned.
+   * this one has returned. In a stream with parts, it has an id for each part.
    */
   get position(): string {
     return read(this[NATIVE], "reader.position", [this[LEFT]]);

@@ -1,7 +1,7 @@
 // @generated from bindings-core/src/layout.rs by `make generate`: the numbers of what crosses the border.
 
 /** Names the description that this package is made of. */
-export const SCHEMA = "eaa009dad642102c";
+export const SCHEMA = "3fa0ef0642375688";
 
 // What the byte in front of a value says that it is.
 export const BYTES = 6;

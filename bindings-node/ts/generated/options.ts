@@ -814,6 +814,12 @@ export interface StreamOptions<T = Uint8Array> extends CallOptions {
   slidingTtlMs?: number | undefined;
   /** Removes the time to live of the whole stream. */
   persist?: boolean | undefined;
+  /**
+   * Divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its shards. The key of an
+   * event decides its part, and order holds within a key. Another number than the stored one is refused.
+   * Default: the stored number, or 1.
+   */
+  parts?: number | undefined;
 }
 
 /** Options of a subscription. */

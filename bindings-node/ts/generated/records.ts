@@ -688,7 +688,10 @@ export interface GroupDetails {
   readonly deadLetter: string | undefined;
   /** Whether it is paused. */
   readonly paused: boolean;
-  /** Up to which event it has settled all. */
+  /**
+   * Up to which event it has settled all. With parts, its number counts over all of them, and it is not the id
+   * of an event.
+   */
   readonly position: string;
   /** Each cause for which its events wait, with their number; the first to remove comes first. */
   readonly causes: Why[];
@@ -1792,7 +1795,7 @@ export interface SeekPreview {
   readonly isExact: boolean;
   /**
    * The place that they are for. Seek behind it, so that events which are published meanwhile do not move that
-   * place.
+   * place. With parts it is only a count, which a seek refuses.
    */
   readonly position: string;
 }
@@ -1962,9 +1965,15 @@ export interface StreamInfo {
   readonly len: number;
   /** How many bytes they take. */
   readonly bytes: number;
-  /** The first event that it still contains. */
+  /**
+   * The first event that it still contains. With parts, its number counts over all of them, and it is not the
+   * id of an event.
+   */
   readonly first: string | undefined;
-  /** The last event that was published. */
+  /**
+   * The last event that was published. With parts, its number counts over all of them, and it is not the id of
+   * an event.
+   */
   readonly last: string | undefined;
   /** Its groups, by name. */
   readonly groups: GroupInfo[];
@@ -1985,6 +1994,8 @@ export interface StreamInfo {
   readonly slidingTtlMs: number | undefined;
   /** When its time to live ends. */
   readonly expires: Date | undefined;
+  /** The number of its parts. */
+  readonly parts: number;
 }
 
 /** @internal As it crosses the border. */
@@ -2001,6 +2012,7 @@ export type StreamInfoFields = [
   ttlMs: bigint | undefined,
   slidingTtlMs: bigint | undefined,
   expires: Date | undefined,
+  parts: number,
 ];
 
 /** @internal */
@@ -2017,6 +2029,7 @@ export const streamInfo = ([
   ttlMs,
   slidingTtlMs,
   expires,
+  parts,
 ]: StreamInfoFields): StreamInfo =>
   data({
     len: Number(len),
@@ -2031,6 +2044,7 @@ export const streamInfo = ([
     ttlMs: ttlMs === undefined ? undefined : Number(ttlMs) / 1e3,
     slidingTtlMs: slidingTtlMs === undefined ? undefined : Number(slidingTtlMs) / 1e3,
     expires,
+    parts,
   });
 
 /** How many tasks a tenant or a kind has. */

@@ -231,6 +231,7 @@ class ScopeCalls(Held[Any]):
         ttl: float | timedelta | None = ...,
         sliding_ttl: float | timedelta | None = ...,
         persist: bool = ...,
+        parts: int | None = ...,
     ) -> Opening[Stream[bytes]]:
         """Opens a stream. The first publish or the first sink creates it. If this client opens the same name again, it
         gets another handle of it. The limits and the time to live that are given are stored with the stream, and hold
@@ -246,6 +247,7 @@ class ScopeCalls(Held[Any]):
             ttl: The time to live of the whole stream, from its creation on. After it, the stream is destroyed with its events and groups. In seconds. Default: the stored one, or none.
             sliding_ttl: A time to live of the whole stream that each publish renews. In seconds. Default: the stored one, or none.
             persist: Removes the time to live of the whole stream.
+            parts: Divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its shards. The key of an event decides its part, and order holds within a key. Another number than the stored one is refused. Default: the stored number, or 1.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces), if the
         stream has another codec; `ClosedError`, `TimeoutError`, `UnavailableError`.
@@ -272,6 +274,7 @@ class ScopeCalls(Held[Any]):
         ttl: float | timedelta | None = ...,
         sliding_ttl: float | timedelta | None = ...,
         persist: bool = ...,
+        parts: int | None = ...,
     ) -> Opening[Stream[V]]: ...
 
     def stream(
@@ -287,6 +290,7 @@ class ScopeCalls(Held[Any]):
         ttl: float | timedelta | None = None,
         sliding_ttl: float | timedelta | None = None,
         persist: bool = False,
+        parts: int | None = None,
     ) -> Opening[Stream[Any]]:
         """Opens a stream. The first publish or the first sink creates it. If this client opens the same name again, it
         gets another handle of it. The limits and the time to live that are given are stored with the stream, and hold
@@ -302,6 +306,7 @@ class ScopeCalls(Held[Any]):
             ttl: The time to live of the whole stream, from its creation on. After it, the stream is destroyed with its events and groups. In seconds. Default: the stored one, or none.
             sliding_ttl: A time to live of the whole stream that each publish renews. In seconds. Default: the stored one, or none.
             persist: Removes the time to live of the whole stream.
+            parts: Divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its shards. The key of an event decides its part, and order holds within a key. Another number than the stored one is refused. Default: the stored number, or 1.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces), if the
         stream has another codec; `ClosedError`, `TimeoutError`, `UnavailableError`.
@@ -318,7 +323,18 @@ class ScopeCalls(Held[Any]):
                 "client.stream",
                 name,
                 codec,
-                [max_len, max_bytes, max_age, when_behind, inspect, ttl, sliding_ttl, persist, self._scope],
+                [
+                    max_len,
+                    max_bytes,
+                    max_age,
+                    when_behind,
+                    inspect,
+                    ttl,
+                    sliding_ttl,
+                    persist,
+                    parts,
+                    self._scope,
+                ],
             )
         )
 
@@ -6445,7 +6461,7 @@ class Reader(Feed[StreamEvent[V] | Gap | Deleted]):
     @property
     def position(self) -> str:
         """Returns the position of the reader. Another reader that starts there continues after the last item that this
-        one has returned.
+        one has returned. In a stream with parts, it has an id for each part.
         """
         return self._handle._ask("reader.position", len(self._buffer))
 

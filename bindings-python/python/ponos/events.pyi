@@ -181,7 +181,9 @@ class StreamEvent(Data, Generic[_V]):
     at: float
     """When it was published, by the engine's clock. For a delayed event, that is the end of its delay."""
     seq: int
-    """Its number in the stream. Numbers are contiguous, and start at 1 again if the stream is deleted."""
+    """Its number in the stream. Numbers are contiguous, and start at 1 again if the stream is deleted. Each part has
+    its own.
+    """
     payload: bytes
     """The payload as bytes."""
     def __copy__(self) -> Self: ...

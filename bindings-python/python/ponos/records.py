@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "eaa009dad642102c"
+SCHEMA = "3fa0ef0642375688"
 
 
 class Announcement(Data, Generic[V]):
@@ -386,7 +386,9 @@ class GroupDetails(Data):
     paused: bool
     """Whether it is paused."""
     position: str
-    """Up to which event it has settled all."""
+    """Up to which event it has settled all. With parts, its number counts over all of them, and it is not the id of
+    an event.
+    """
     causes: list[Why] = field(default_factory=list)
     """Each cause for which its events wait, with their number; the first to remove comes first."""
     oldest: float = 0.0
@@ -1073,7 +1075,7 @@ class SeekPreview(Data):
     """Whether these numbers are exact. With topics, or with order by key, they are upper bounds."""
     position: str
     """The place that they are for. Seek behind it, so that events which are published meanwhile do not move that
-    place.
+    place. With parts it is only a count, which a seek refuses.
     """
 
 
@@ -1210,9 +1212,13 @@ class StreamInfo(Data):
     bytes: int
     """How many bytes they take."""
     first: str | None
-    """The first event that it still contains."""
+    """The first event that it still contains. With parts, its number counts over all of them, and it is not the id
+    of an event.
+    """
     last: str | None
-    """The last event that was published."""
+    """The last event that was published. With parts, its number counts over all of them, and it is not the id of an
+    event.
+    """
     groups: list[GroupInfo]
     """Its groups, by name."""
     max_len: int = 0
@@ -1231,6 +1237,8 @@ class StreamInfo(Data):
     """Its time to live, if each publish renews it. In seconds."""
     expires: float | None = None
     """When its time to live ends."""
+    parts: int = 0
+    """The number of its parts."""
 
     @classmethod
     def _of(cls, found: Any) -> StreamInfo:
@@ -1247,6 +1255,7 @@ class StreamInfo(Data):
             None if found[9] is None else found[9] / 1e6,
             None if found[10] is None else found[10] / 1e6,
             found[11],
+            found[12],
         )
 
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ponos::stream::{GroupOptions, RedriveOptions, SeekPreview, Start};
+use ponos::stream::{GroupOptions, RedriveOptions, SeekPreview};
 use ponos::{Error, EventId, Stream};
 use ponos_macros::boxed;
 use serde_json::json;
@@ -260,6 +260,8 @@ impl Seek {
             .start()
             .ok_or_else(|| Failure::usage("say where to: --first, --end, --last, --after or --since"))?;
         let stream = target.open(context).await?;
+        // The preview has no position in several parts. This one is no later, so it drops no more than is shown.
+        let in_parts = if stream.parts() > 1 { Some(stream.bookmark(to).await?) } else { None };
         let SeekPreview { dropped, repeated, is_exact, position, .. } =
             stream.preview_seek(&target.group, to).await?;
         let bound = if is_exact { "" } else { "up to " };
@@ -278,7 +280,7 @@ impl Seek {
             terminal::note(&format!("this will {change}"));
         }
         confirm.ask(&change)?;
-        stream.seek(&target.group, Start::Behind(position)).await?;
+        stream.seek_behind(&target.group, &in_parts.unwrap_or_else(|| position.into())).await?;
         target.report(context, "moved")
     }
 }

@@ -138,6 +138,8 @@ impl Stream {
                 let stream = name.open(context).await?;
                 let (info, settings) = info_with_settings(&stream).await?;
                 let mut view = view::stream::info(&info, &settings, stream.stored_codec());
+                let parts: &[&str] = if stream.parts() > 1 { &["parts"] } else { &[] };
+                view["parts"] = stream.parts().into();
                 if !context.json {
                     view["groups"] = info.groups.into_iter().map(|group| group.name).collect();
                 }
@@ -145,7 +147,7 @@ impl Stream {
                 let limits = ["max_len", "max_bytes", "max_age_ms", "when_behind"];
                 context.record(
                     &view,
-                    &[&state[..], &limits, &["ttl_ms", "sliding_ttl_ms", "expires_at"]].concat(),
+                    &[&state[..], parts, &limits, &["ttl_ms", "sliding_ttl_ms", "expires_at"]].concat(),
                 )
             }
             Self::View { name, position, limit } => {

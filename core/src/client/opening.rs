@@ -15,7 +15,7 @@ use super::registry::{ObjectKey, differs};
 use crate::handle::{ClientContext, Handle, client_closed};
 use crate::map::{self, Map, MapOptions};
 use crate::pool::{self, Pool, PoolOptions};
-use crate::stream::{self, Stream, StreamOptions};
+use crate::stream::{self, DirectoryLink, Opened, Stream, StreamOptions};
 
 /// The pause before an object is opened again.
 const RETRY_PAUSE: Duration = Duration::from_millis(50);
@@ -48,17 +48,31 @@ impl Ponos {
         let client = &self.inner.context;
         let id = StreamId { scope: scope.to_owned(), name: name.to_owned(), codec: options.codec.clone() };
         let open = || stream::Shared::open(client, id.clone(), options.inspect);
+        let ordinary = async {
+            if options.inspect {
+                return Ok(Stream { shared: Handle::apart(client.through_outages(open).await?, client) });
+            }
+            let key = ObjectKey::new(scope, name, &options.codec);
+            client
+                .through_outages(|| async {
+                    let handle = self.inner.streams.handle(&key, client, open).await?;
+                    handle.name_policy(policy).await?;
+                    Ok(Stream { shared: handle })
+                })
+                .await
+        };
+        let link = DirectoryLink::new(client, &id);
+        let known = if options.inspect { Vec::new() } else { self.inner.streams.named(scope, name) };
+        let directory = match link.open(&options, &known, ordinary).await? {
+            Opened::Ordinary(stream) => return Ok(stream),
+            Opened::Parts(directory) => directory,
+        };
+        let open = || async { link.open_parts(&directory, options.inspect) };
         if options.inspect {
-            return Ok(Stream { shared: Handle::apart(client.through_outages(open).await?, client) });
+            return Stream::with_parts(Handle::apart(open().await?, client), Default::default()).await;
         }
-        let key = ObjectKey::new(scope, name, &options.codec);
-        client
-            .through_outages(|| async {
-                let handle = self.inner.streams.handle(&key, client, open).await?;
-                handle.name_policy(policy).await?;
-                Ok(Stream { shared: handle })
-            })
-            .await
+        let key = ObjectKey::new(scope, name, &directory.encode());
+        Stream::with_parts(self.inner.streams.handle(&key, client, open).await?, policy).await
     }
 
     #[boxed]

@@ -81,6 +81,14 @@ impl<T: SharedState> Registry<T> {
         objects
     }
 
+    /// What is open under a name, with any codec.
+    pub(super) fn named(&self, scope: &str, name: &str) -> Vec<Arc<T>> {
+        let key = ObjectKey::new(scope, name, "");
+        let slots = self.0.lock();
+        let named = slots.by_key.range(&key..).take_while(|(other, _)| other.has_name_of(&key));
+        named.filter_map(|(_, slot)| Some(open_in(slot)?.shared.clone())).collect()
+    }
+
     pub(super) async fn close(&self, key: &ObjectKey) {
         let slot = self.0.lock().by_key.remove(key);
         if let Some(object) = slot.as_ref().and_then(|slot| slot.get()) {

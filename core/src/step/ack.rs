@@ -20,6 +20,7 @@ impl Answer<'_> {
     /// can still be answered in another way. Otherwise the errors of its parts. *Cost*: one round trip.
     pub async fn ack_with(self, step: impl Into<StepBuilder>) -> Result<()> {
         let (mut step, ack) = (step.into(), self.part());
+        ack.check().map_err(|error| error.at("sink.ack_with", ack.group))?;
         let home = ack.home();
         step.check(home.clone(), false, ack.stream());
         self.crash_before_step().await.map_err(|error| error.at("sink.ack_with", ack.group))?;

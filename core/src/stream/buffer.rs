@@ -21,6 +21,13 @@ use super::acks::{AckKind, PendingAck};
 use super::event::{Event, Item};
 use super::metrics::GroupMeters;
 
+/// The number of a membership has the index of its part from this bit on, so that a ticket leads to its sink.
+const PART_SHIFT_BITS: u32 = 56;
+
+pub(super) const fn part_of_membership(membership: u64) -> usize {
+    (membership >> PART_SHIFT_BITS) as usize
+}
+
 /// What the program gets.
 #[derive(Debug)]
 pub(super) struct Delivered {
@@ -55,6 +62,8 @@ pub(super) struct DeliveryBuffer {
     pub(super) kick: Notify,
     /// Wakes one caller that waits for an event.
     ready: Notify,
+    /// Of a part: wakes the callers that wait for room in all parts together.
+    changed: OnceLock<Arc<Notify>>,
     /// Set when the task has ended.
     left: watch::Sender<bool>,
     began: Instant,
@@ -84,14 +93,16 @@ struct State {
 }
 
 impl DeliveryBuffer {
-    pub(super) fn new(rules: Rules, lease: Arc<Lease>, meters: Arc<GroupMeters>) -> Self {
+    pub(super) fn new(rules: Rules, lease: Arc<Lease>, meters: Arc<GroupMeters>, part_index: usize) -> Self {
+        // One bit stays free for counting up.
+        let chance = time::random_u64() >> (u64::BITS - PART_SHIFT_BITS + 1);
         let state = State {
             consumer: Consumer::new(rules),
             events: HashMap::default(),
             news: VecDeque::new(),
             acks: Vec::new(),
             // By chance, so that what another sink of the group has handed out is not taken for ours.
-            membership: time::random_u64() >> 1,
+            membership: ((part_index as u64) << PART_SHIFT_BITS) | chance,
             member: None,
             lease: lease.clone(),
             phase: Phase::Open,
@@ -105,6 +116,7 @@ impl DeliveryBuffer {
         Self {
             lease,
             cancel: OnceLock::new(),
+            changed: OnceLock::new(),
             withdrawn: Notify::new(),
             state: Mutex::new(state),
             kick,
@@ -245,6 +257,32 @@ impl DeliveryBuffer {
         (hears, refused)
     }
 
+    pub(super) fn report_changes_to(&self, changed: Arc<Notify>) {
+        self.changed.get_or_init(|| changed);
+    }
+
+    fn report_change(&self) {
+        if let Some(changed) = self.changed.get() {
+            changed.notify_waiters();
+        }
+    }
+
+    /// How many events the program has. Without a lease they count as given back, so that a missing part holds up no other.
+    pub(super) fn in_flight(&self) -> usize {
+        if self.lease.holds() { self.state.lock().consumer.in_flight() } else { 0 }
+    }
+
+    pub(super) fn is_open(&self) -> bool {
+        matches!(self.state.lock().phase, Phase::Open)
+    }
+
+    /// Ends a pause of prefetching, as a caller that waits does.
+    pub(super) fn resume_prefetching(&self) {
+        if self.state.lock().consumer.wants() == 0 {
+            drop(Waiting::begin(self));
+        }
+    }
+
     /// Whether the group has given all that was handed out.
     pub(super) fn is_given(&self) -> bool {
         self.state.lock().early.is_none()
@@ -280,6 +318,7 @@ impl DeliveryBuffer {
         drop(state);
         self.ready.notify_one();
         self.kick.notify_one();
+        self.report_change();
     }
 
     /// As if it had not been answered: it was not settled after all, or nobody knows.
@@ -365,6 +404,7 @@ impl DeliveryBuffer {
         drop(state);
         self.kick.notify_one();
         self.ready.notify_one();
+        self.report_change();
     }
 
     pub(super) fn has_ended(&self) -> bool {
@@ -389,6 +429,7 @@ impl DeliveryBuffer {
         acks.into_iter().for_each(|ack| ack.tell(Err(ended())));
         self.ready.notify_one();
         self.left.send_replace(true);
+        self.report_change();
     }
 
     /// As [`DeliveryBuffer::end`], if the task has not said by itself how it ended.
@@ -439,6 +480,7 @@ impl DeliveryBuffer {
         state.acks.retain(|ack| !ack.events.is_empty());
         drop(state);
         late.into_iter().for_each(|told| drop(told.send(Err(too_late()))));
+        self.report_change();
     }
 
     /// Notes for how long the event loop of its handlers has not answered.
@@ -479,6 +521,7 @@ impl DeliveryBuffer {
         if more {
             self.ready.notify_one();
         }
+        self.report_change();
         result
     }
 
@@ -498,6 +541,7 @@ impl DeliveryBuffer {
         let acks = std::mem::take(&mut state.acks);
         drop(state);
         acks.into_iter().for_each(|ack| ack.tell(Err(too_late())));
+        self.report_change();
     }
 }
 

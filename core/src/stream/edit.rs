@@ -7,13 +7,14 @@ use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_model::name;
+use ponos_model::stream::directory::Directory;
 use ponos_model::stream::group::Edit;
 use ponos_model::stream::record::EventId;
 use ponos_model::stream::settings::{Settings, Start};
 
-use super::Stream;
 use super::inspect::{Found, no_group};
-use super::options::SinkOptions;
+use super::options::{SinkOptions, bookmark_of_parts};
+use super::{Bookmark, Stream};
 
 /// The options of a group that can be changed. Those that are left out stay; see [`SinkOptions`] for their meaning.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,6 +41,7 @@ pub struct SeekPreview {
     /// Whether these numbers are exact. With topics, or with order by key, they are upper bounds.
     pub is_exact: bool,
     /// The place that they are for. Seek behind it, so that events which are published meanwhile do not move that place.
+    /// With parts it is only a count, which a seek refuses.
     pub position: EventId,
 }
 
@@ -50,6 +52,9 @@ impl Stream {
     /// Changes options of a group. A consumer that still asks for the old ones may join, and gets the new ones.
     #[boxed]
     pub async fn edit_group(&self, group: &str, options: GroupOptions) -> Result<()> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.edit_group", parted.edit_group(group, options)).await;
+        }
         let GroupOptions { ack_wait, backoff, max_deliver, dead_letter } = options;
         let options = SinkOptions { ack_wait, backoff, max_deliver, dead_letter, ..SinkOptions::default() };
         let change = |found: &Found| options.settings(&found.settings);
@@ -58,11 +63,17 @@ impl Stream {
 
     /// Stops the delivery to a group until it is resumed. Handlers that run go on.
     pub async fn pause(&self, group: &str) -> Result<()> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.pause", parted.set_paused(group, true)).await;
+        }
         self.call("stream.pause", self.edit(group, 0, Edit::Pause(true))).await.map(drop)
     }
 
     /// Lets a paused group go on.
     pub async fn resume(&self, group: &str) -> Result<()> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.resume", parted.set_paused(group, false)).await;
+        }
         self.call("stream.resume", self.edit(group, 0, Edit::Pause(false))).await.map(drop)
     }
 
@@ -70,6 +81,9 @@ impl Stream {
     /// handlers cancelled.
     #[boxed]
     pub async fn seek(&self, group: &str, to: Start) -> Result<()> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.seek", parted.seek(group, to, None)).await;
+        }
         self.call("stream.seek", async {
             let (cursor, _) = self.start(to).await?;
             if self.edit(group, cursor.generation, Edit::Seek(cursor.at.seq)).await? {
@@ -81,9 +95,33 @@ impl Stream {
         .await
     }
 
+    /// Returns the place that a start has now, so that events which are published later do not move it.
+    #[boxed]
+    pub async fn bookmark(&self, start: Start) -> Result<Bookmark> {
+        match self.parted() {
+            Some(parted) => self.call("stream.bookmark", parted.bookmark(start)).await,
+            None => Ok(self.call("stream.bookmark", self.start(start)).await?.0.at.into()),
+        }
+    }
+
+    /// As [`Stream::seek`], to the place behind a bookmark.
+    #[boxed]
+    pub async fn seek_behind(&self, group: &str, bookmark: &Bookmark) -> Result<()> {
+        match (bookmark.single(), self.parted()) {
+            (Some(id), _) => self.seek(group, Start::Behind(id)).await,
+            (None, Some(parted)) => {
+                self.call("stream.seek", parted.seek(group, Start::End, Some(bookmark))).await
+            }
+            (None, None) => Err(bookmark_of_parts().at("stream.seek", self.name())),
+        }
+    }
+
     /// Says how many events [`Stream::seek`] would drop, and how many it would deliver again. It changes nothing.
     #[boxed]
     pub async fn preview_seek(&self, group: &str, to: Start) -> Result<SeekPreview> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.preview_seek", parted.preview_seek(group, to)).await;
+        }
         self.call("stream.preview_seek", async {
             let position = self.start(to).await?.0.at;
             let Found { group, settings, tail, .. } = self.find(group).await?;
@@ -108,6 +146,9 @@ impl Stream {
     /// Settles a pending event for one group, without a dead letter; returns whether it was pending. Its handler is cancelled.
     #[boxed]
     pub async fn skip(&self, group: &str, event: EventId) -> Result<bool> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.skip", parted.skip(group, event)).await;
+        }
         self.call("stream.skip", async {
             let found = self.find(group).await?;
             Ok(found.has(event)
@@ -119,6 +160,9 @@ impl Stream {
     /// Trims all events, and returns how many they were. Groups and delayed events stay. Readers and groups get a gap for the
     /// events that they had not fetched.
     pub async fn purge(&self) -> Result<u64> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.purge", parted.purge()).await;
+        }
         self.call("stream.purge", async {
             self.shared.ask().await?; // events that have expired do not count
             self.write(self.shared.link.purge()).await
@@ -164,6 +208,9 @@ impl Stream {
     pub(super) async fn neighbour(&self, name: &str) -> Result<Option<Self>> {
         match self.shared.neighbour(name).await {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+            Err(error) if Directory::of_error(&error).is_some() => Err(Error::invalid(format!(
+                "the stream {name:?} has parts, and this one has none: choose another dead letter"
+            ))),
             shared => Ok(Some(Self { shared: shared? })),
         }
     }

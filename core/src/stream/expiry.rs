@@ -58,6 +58,7 @@ impl Shared {
         let known = self.local.known();
         let reading = self.tracker.reading();
         let may_differ = known.last.generation > reading.generation
+            || self.is_replaced.load(Ordering::Relaxed)
             || known.doubts != self.answered_doubts.load(Ordering::Relaxed);
         if may_differ || (reading.record.deadline.is_some() && reading.record.is_due(self.engine.now())) {
             self.ask().await?;
@@ -67,6 +68,9 @@ impl Shared {
 
     /// The time before which events have expired by the policy that was read last, if they expire.
     pub(super) fn known_expired_before(&self) -> Option<u64> {
+        if let Some(parts) = &self.parts {
+            return parts.iter().find_map(Self::known_expired_before);
+        }
         let max_age = self.tracker.reading().record.policy.max_age_ms()?;
         Some(self.engine.now().saturating_sub(max_age))
     }

@@ -1,7 +1,9 @@
 //! One handle of a stream: its sinks, the settings that it names, and its end.
 
-use std::sync::{Arc, Weak};
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, OnceLock, Weak};
 
+use futures_util::future::join_all;
 use parking_lot::Mutex;
 use ponos_base::time::{self, Instant};
 use ponos_macros::boxed;
@@ -10,13 +12,15 @@ use ponos_model::policy::Policy;
 use ponos_model::stream::log::{KEEP_ALL, Retention};
 
 use super::buffer::DeliveryBuffer;
-use super::{Shared, Stream};
+use super::{Parted, Shared, Stream};
 use crate::expiry::NamedPolicy;
 use crate::handle::{Handle, SharedState};
 
 #[derive(Default)]
 pub(crate) struct Own {
     pub(super) policy: NamedPolicy,
+    /// Of a stream with parts; it is set before the program gets the handle.
+    pub(super) parted: OnceLock<Parted>,
     /// Each with the name of its group.
     sinks: Mutex<Vec<(String, Weak<DeliveryBuffer>)>>,
 }
@@ -44,20 +48,31 @@ impl SharedState for Shared {
 
     /// A client that has the stream open appends its delayed events.
     fn is_worth_keeping(&self) -> bool {
+        if let Some(parts) = &self.parts {
+            return parts.iter().any(Self::is_worth_keeping);
+        }
         self.tracker.is_permanent() || self.local.watch_due().borrow().is_some()
     }
 
     fn has_existed(&self) -> bool {
-        self.tracker.has_seen_object()
+        self.tracker.has_seen_object() || self.parts.is_some() || self.is_replaced.load(Ordering::Relaxed)
     }
 
     fn activities(handle: &Handle<Self>) -> Vec<String> {
+        if let Some(parted) = handle.own.parted.get() {
+            // A reader or consumer is in each part that it has reached.
+            let of_parts = parted.streams.iter().map(|part| Self::activities(&part.shared));
+            return of_parts.max_by_key(Vec::len).unwrap_or_default();
+        }
         let sinks = handle.own.running_sinks();
         let consumers = sinks.iter().map(|(group, _)| format!("a consumer of the group {}", quoted(group)));
         consumers.chain(vec!["a reader or request".to_owned(); handle.end.receiver_count()]).collect()
     }
 
     async fn finish(handle: &Handle<Self>) {
+        if let Some(parted) = handle.own.parted.get() {
+            join_all(parted.streams.iter().map(Stream::release)).await;
+        }
         let sinks = handle.own.running_sinks();
         sinks.iter().for_each(|(_, buffer)| buffer.close());
         let drained = time::within(handle.deadline(), "closing", async {
@@ -75,6 +90,9 @@ impl SharedState for Shared {
     async fn stop(&self) {
         self.local.close();
         self.tasks.stop_and_wait().await;
+        if let Some(parts) = &self.parts {
+            parts.close().await;
+        }
     }
 }
 

@@ -52,6 +52,9 @@ impl Stream {
     /// *Errors*: as [`Stream::group`]. *Cost*: two round trips.
     #[boxed]
     pub async fn history(&self, group: &str) -> Result<Vec<GroupSample>> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.history", parted.history(group)).await;
+        }
         let found = self.call("stream.history", self.find(group)).await?;
         Ok(Samples::decode(&found.group.control().samples).0.iter().map(GroupSample::new).collect())
     }

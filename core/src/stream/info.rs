@@ -21,9 +21,9 @@ pub struct StreamInfo {
     pub len: u64,
     /// How many bytes they take.
     pub bytes: u64,
-    /// The first event that it still contains.
+    /// The first event that it still contains. With parts, its number counts over all of them, and it is not the id of an event.
     pub first: Option<EventId>,
-    /// The last event that was published.
+    /// The last event that was published. With parts, its number counts over all of them, and it is not the id of an event.
     pub last: Option<EventId>,
     /// Its groups, by name.
     pub groups: Vec<GroupInfo>,
@@ -76,6 +76,9 @@ impl Stream {
     /// As [`Stream::info`], with the settings of the stream.
     #[boxed]
     pub async fn info_with_settings(&self) -> Result<Option<(StreamInfo, StreamSettings)>> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.info", parted.info()).await;
+        }
         let asked = async {
             let _pass = self.shared.enter()?;
             let Some(tail) = self.shared.ask().await? else { return Ok(None) };
@@ -118,6 +121,9 @@ impl Stream {
     /// *Cost*: three round trips.
     #[boxed]
     pub async fn remove(&self, id: EventId) -> Result<bool> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.remove", parted.remove(id)).await;
+        }
         let removed = async {
             let _pass = self.shared.enter()?;
             self.shared.ask().await?; // an event that has expired is not there
@@ -132,6 +138,9 @@ impl Stream {
     /// *Cost*: three round trips, and one for each 500 groups after the first 500.
     #[boxed]
     pub async fn destroy(&self) -> Result<bool> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.destroy", parted.destroy()).await;
+        }
         let destroyed = async {
             let _pass = self.shared.enter()?;
             self.shared.end_life().await
@@ -145,6 +154,9 @@ impl Stream {
     /// *Errors*: `Invalid` for a bad name. *Cost*: two round trips.
     #[boxed]
     pub async fn delete_group(&self, group: &str) -> Result<bool> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.delete_group", parted.delete_group(group)).await;
+        }
         let deleted = async {
             let _pass = self.shared.enter()?;
             name::check(group)?;

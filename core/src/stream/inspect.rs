@@ -27,7 +27,7 @@ const NOT_KEPT: &str = "the error is not kept: the group has too many different 
 const MOST: usize = 10_000;
 
 /// After so many bytes of events a page ends.
-const PAGE_BYTES: usize = 16 << 20;
+pub(super) const PAGE_BYTES: usize = 16 << 20;
 
 /// How many events are read from the engine in one step.
 pub(super) const STEP: usize = 200;
@@ -54,7 +54,7 @@ pub struct GroupDetails {
     pub dead_letter: Option<String>,
     /// Whether it is paused.
     pub paused: bool,
-    /// Up to which event it has settled all.
+    /// Up to which event it has settled all. With parts, its number counts over all of them, and it is not the id of an event.
     pub position: EventId,
     /// Each cause for which its events wait, with their number; the first to remove comes first.
     pub causes: Vec<Why>,
@@ -163,7 +163,7 @@ impl Found {
 pub(super) struct Summary {
     topic: String,
     pub(super) key: String,
-    at: Option<u64>,
+    pub(super) at: Option<u64>,
 }
 
 /// Looking at a stream. *Errors* of all of it: `NotFound` if there is no such group; `Invalid` for a bad name, or a `max`
@@ -181,6 +181,9 @@ impl Stream {
     /// *Cost*: a few round trips, and one for each 200 events.
     #[boxed]
     pub async fn events(&self, from: Start, max: usize) -> Result<Vec<Event>> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.events", parted.events(from, max)).await;
+        }
         self.call("stream.events", async {
             check_max(max)?;
             let (mut next, mut events, mut bytes) = (self.start(from).await?.0.next(), Vec::new(), 0);
@@ -200,6 +203,9 @@ impl Stream {
     /// Returns the options, the position and the consumers of a group, and why its events wait. *Cost*: three round trips.
     #[boxed]
     pub async fn group(&self, group: &str) -> Result<GroupDetails> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.group", parted.group(group)).await;
+        }
         let read = async {
             let found = self.find(group).await?;
             let published = self.oldest_unsettled(&found).await?;
@@ -245,6 +251,9 @@ impl Stream {
     /// *Cost*: two round trips, and one for each run of neighbouring events.
     #[boxed]
     pub async fn pending(&self, group: &str, max: usize) -> Result<Vec<PendingEvent>> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.pending", parted.pending(group, max)).await;
+        }
         self.call("stream.pending", async {
             check_max(max)?;
             let found = self.find(group).await?;
@@ -277,13 +286,19 @@ impl Stream {
     /// *Errors*: `NotFound` also for an event that was never published. *Cost*: as [`Stream::pending`].
     #[boxed]
     pub async fn why(&self, group: &str, event: Option<EventId>) -> Result<Why> {
+        if let Some(parted) = self.parted() {
+            return self.call("stream.why", parted.why(group, event)).await;
+        }
         self.call("stream.why", async {
             let found = self.find(group).await?;
             let facts = found.facts(self.shared.engine.now());
             let settings = &found.settings;
             let Some(id) = event else { return Ok(facts.of_group()) };
             if !found.has(id) {
-                return Err(Error::not_found(format!("the stream has no event {id}")));
+                return Err(Error::not_found(format!(
+                    "the stream has no event {}",
+                    self.shared.whole_id(id)
+                )));
             }
             let page = self.read_on(&mut { id.seq }, 1).await?.unwrap_or_default();
             let record = page.first().filter(|event| event.id.seq == id.seq).map(|event| &event.record);

@@ -94,6 +94,14 @@ impl LocalStream {
         recent.batches.get(at).filter(|batch| matches!(cursor.step(batch), Step::Next(_))).cloned()
     }
 
+    /// Has all readers and sinks ask the engine again.
+    pub(super) fn doubt_all(&self) {
+        self.known.send_modify(|known| known.doubts += 1);
+        for notify in self.groups.lock().values().flatten() {
+            notify.notify_one();
+        }
+    }
+
     /// All that wait are at the end.
     pub(super) fn close(&self) {
         self.known.send_modify(|known| known.closed = true);
@@ -229,10 +237,7 @@ impl StreamSink for LocalStream {
     }
 
     fn restored(&self) {
-        self.known.send_modify(|known| known.doubts += 1);
-        for notify in self.groups.lock().values().flatten() {
-            notify.notify_one();
-        }
+        self.doubt_all();
         self.deaf.store(false, Ordering::Release);
     }
 }

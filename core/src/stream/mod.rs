@@ -14,6 +14,8 @@
 //! 5. **Deletion is reported.** If a deleted stream is created again, its events have other ids.
 //! 6. **Acknowledging and writing in one atomic step**: [`Answer::ack_with`].
 //! 7. **Failover.** If a consumer dies, other consumers get its events after about five seconds.
+//!
+//! In a stream with [parts](StreamOptions::parts()), order and `dedup_id` hold within a key, and there are no atomic steps.
 
 mod acks;
 mod buffer;
@@ -30,6 +32,7 @@ mod merge;
 mod metrics;
 mod options;
 mod part;
+mod parts;
 mod publish;
 mod pull;
 mod reader;
@@ -43,6 +46,7 @@ mod task;
 
 pub use ponos_base::handler::Cancellation;
 pub use ponos_model::call::CancelLevel;
+pub use ponos_model::stream::bookmark::Bookmark;
 pub use ponos_model::stream::cursor::Gap;
 pub use ponos_model::stream::log::{Retention, WhenBehind};
 pub use ponos_model::stream::record::EventId;
@@ -64,11 +68,13 @@ pub use serve::{ServeCounts, ServeOptions, Serving};
 pub use sink::{Answer, Delivery, Sink, Ticket};
 
 pub(crate) use part::{Ack, Part};
+pub(crate) use parts::{DirectoryLink, Opened};
 pub(crate) use publish::refused;
 pub(crate) use shared::Shared;
 
 use std::sync::Arc;
 
+use self::parts::{PartSet, Parted, PartedReader, PartedServing, PartedSink, no_steps};
 use crate::handle::Handle;
 
 /// A stream. It is cheap to clone and safe to share. See the [module](self) for what it promises.
@@ -88,5 +94,15 @@ impl Stream {
     #[must_use]
     pub fn name(&self) -> &str {
         &self.shared.id.name
+    }
+
+    /// The number of its [parts](StreamOptions::parts()).
+    #[must_use]
+    pub fn parts(&self) -> usize {
+        self.parted().map_or(1, |parted| parted.streams.len())
+    }
+
+    fn parted(&self) -> Option<&Parted> {
+        self.shared.own.parted.get()
     }
 }

@@ -8,6 +8,7 @@ use ponos_model::lease;
 use ponos_model::limits::CALL;
 use ponos_model::name;
 use ponos_model::policy::{Policy, Ttl};
+use ponos_model::stream::bookmark::Bookmark;
 use ponos_model::stream::group::LaneId;
 use ponos_model::stream::log::{Retention, WhenBehind};
 use ponos_model::stream::record::{MAX_HEADER, MAX_HEADERS, MAX_KEY};
@@ -24,6 +25,8 @@ pub struct StreamOptions {
     pub retention: Retention,
     /// Whether it is opened as a tool needs it: see [`StreamOptions::inspect()`].
     pub inspect: bool,
+    /// The number of its parts: see [`StreamOptions::parts()`].
+    pub parts: Option<usize>,
     named: Policy,
     /// As it was given, before it was rounded up to milliseconds.
     exact_max_age: Duration,
@@ -35,6 +38,7 @@ impl Default for StreamOptions {
             codec: "bytes".into(),
             retention: Retention::default(),
             inspect: false,
+            parts: None,
             named: Policy::default(),
             exact_max_age: Duration::ZERO,
         }
@@ -54,6 +58,18 @@ impl StreamOptions {
     #[must_use]
     pub const fn inspect(mut self) -> Self {
         self.inspect = true;
+        self
+    }
+
+    /// Divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its shards. The key of an event decides its part.
+    /// The number is stored, and another one is refused (default: the stored one, or 1).
+    ///
+    /// Order and `dedup_id` then hold within a key, and a `max_len` or `max_bytes` that is set is divided among the parts. Total
+    /// order, `expect_last`, batches with several keys, atomic steps and a sliding time to live are refused. A reader resumes from
+    /// its [`bookmark`](super::Reader::bookmark).
+    #[must_use]
+    pub const fn parts(mut self, count: usize) -> Self {
+        self.parts = Some(count);
         self
     }
 
@@ -244,6 +260,8 @@ pub struct ReaderOptions {
     pub topics: Vec<String>,
     /// Replays past events at their original pace, multiplied by this factor. Default: as fast as possible.
     pub replay: Option<f64>,
+    /// A start in a stream with parts. It counts before `from`.
+    pub(super) behind: Option<Bookmark>,
 }
 
 impl ReaderOptions {
@@ -252,6 +270,19 @@ impl ReaderOptions {
     pub const fn from(mut self, start: Start) -> Self {
         self.from = start;
         self
+    }
+
+    /// Starts behind a [`bookmark`](super::Reader::bookmark), in place of `from`.
+    #[must_use]
+    pub fn behind(self, bookmark: Bookmark) -> Self {
+        match bookmark.single() {
+            Some(id) => self.in_one_part(Start::Behind(id)),
+            None => Self { behind: Some(bookmark), ..self },
+        }
+    }
+
+    pub(super) fn in_one_part(self, from: Start) -> Self {
+        Self { from, behind: None, ..self }
     }
 
     /// Reads only events whose topic matches one of the patterns: `*` matches one level, `>` all that follow.
@@ -274,6 +305,10 @@ impl ReaderOptions {
         }
         topics(&self.topics)
     }
+}
+
+pub(super) fn bookmark_of_parts() -> Error {
+    Error::invalid("the position is of a stream with parts, and this one has none")
 }
 
 fn topics(patterns: &[String]) -> Result<Topics> {
@@ -310,6 +345,8 @@ pub struct SinkOptions {
     pub prefetch: usize,
     /// How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s.
     pub lease: Duration,
+    /// A start in a stream with parts. It counts before `from`.
+    pub(super) behind: Option<Bookmark>,
 }
 
 impl Default for SinkOptions {
@@ -325,6 +362,7 @@ impl Default for SinkOptions {
             max_in_flight: 1_000,
             prefetch: 256,
             lease: Duration::from_millis(lease::LEASE),
+            behind: None,
         }
     }
 }
@@ -335,6 +373,19 @@ impl SinkOptions {
     pub const fn from(mut self, start: Start) -> Self {
         self.from = start;
         self
+    }
+
+    /// Starts behind a [`bookmark`](super::Reader::bookmark), in place of `from`.
+    #[must_use]
+    pub fn behind(self, bookmark: Bookmark) -> Self {
+        match bookmark.single() {
+            Some(id) => self.in_one_part(Start::Behind(id)),
+            None => Self { behind: Some(bookmark), ..self },
+        }
+    }
+
+    pub(super) fn in_one_part(self, from: Start) -> Self {
+        Self { from, behind: None, ..self }
     }
 
     /// Reads only events whose topic matches one of the patterns: `*` matches one level, `>` all that follow.

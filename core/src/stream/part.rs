@@ -13,7 +13,7 @@ use ponos_model::stream::record::EventId;
 
 use super::buffer::{DeliveryBuffer, too_late};
 use super::publish::Message;
-use super::{Shared, Stream};
+use super::{Shared, Stream, no_steps};
 use crate::handle::Handle;
 
 /// What is to be published to one stream, checked.
@@ -25,6 +25,9 @@ pub(crate) struct Part {
 
 impl Part {
     pub(crate) fn new(stream: &Stream, messages: &[Message]) -> Result<Self> {
+        if stream.parted().is_some() {
+            return Err(no_steps());
+        }
         let request = Publish { items: stream.items(messages)?, ..Publish::default() };
         Ok(Self { shared: stream.shared.clone(), request })
     }
@@ -88,6 +91,11 @@ pub(crate) struct Ack<'a> {
 }
 
 impl Ack<'_> {
+    /// Refuses an event of a stream with parts.
+    pub(crate) fn check(&self) -> Result<()> {
+        if self.shared.part.is_some() { Err(no_steps()) } else { Ok(()) }
+    }
+
     /// The name of its stream.
     pub(crate) fn stream(&self) -> &str {
         &self.shared.id.name

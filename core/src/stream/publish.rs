@@ -87,6 +87,12 @@ impl Stream {
         payload: impl Into<Bytes>,
         options: PublishOptions,
     ) -> Result<Published> {
+        if let Some(parted) = self.parted() {
+            return parted
+                .publish(topic, payload.into(), options)
+                .await
+                .map_err(|error| error.at("stream.publish", self.name()));
+        }
         let request = self.single(topic, &payload.into(), options);
         let calls = &self.shared.meters.publishes;
         let published = calls
@@ -100,6 +106,12 @@ impl Stream {
     ///
     /// *Errors*: as [`Stream::publish`]. If one event is refused, the whole batch is.
     pub async fn publish_batch(&self, messages: Vec<Message>) -> Result<Vec<Published>> {
+        if let Some(parted) = self.parted() {
+            return parted
+                .publish_batch(messages)
+                .await
+                .map_err(|error| error.at("stream.publish_batch", self.name()));
+        }
         let request = self.batch(&messages);
         drop(messages);
         let calls = &self.shared.meters.publishes;
@@ -121,6 +133,11 @@ impl Stream {
         payload: impl Into<Bytes>,
         options: PublishOptions,
     ) -> Result<Statement> {
+        if let Some(parted) = self.parted() {
+            return parted
+                .publish_statement(topic, payload.into(), options)
+                .map_err(|error| error.at("stream.publish_statement", self.name()));
+        }
         let statement = || {
             let _pass = self.shared.enter()?;
             let Publish { items, expect_last: None, if_exists: false, .. } =
@@ -190,8 +207,9 @@ impl Stream {
             // A program that only publishes hears of no change, so the limit may have been raised.
             let handle = self.shared.clone();
             self.shared.tasks.spawn(async move { drop(handle.ask().await) });
+            let keeper = if self.shared.part.is_some() { "each part" } else { "the stream" };
             let message = format!(
-                "the events take {bytes} bytes and the stream keeps at most max_bytes={most}: open it with more"
+                "the events take {bytes} bytes and {keeper} keeps at most max_bytes={most}: open it with more"
             );
             return Err(Error::invalid(message));
         }

@@ -51,18 +51,32 @@ impl Stream {
     pub async fn redrive(&self, group: &str, options: RedriveOptions) -> Result<Redriven> {
         self.call("stream.redrive", async {
             check_max(options.max)?;
-            let found = self.find(group).await?;
-            if found.settings.dead_letter.is_empty() {
-                return Err(Error::invalid(format!("the group {} has no dead_letter", quoted(group))));
-            }
             let mut done = Redriven::default();
-            let Some(dead) = self.neighbour(&found.settings.dead_letter).await? else { return Ok(done) };
-            match self.send_again(group, &dead, &found, &options, &mut done).await {
+            let sent = match self.parted() {
+                Some(parted) => parted.redrive(group, &options, &mut done).await,
+                None => self.redrive_more(group, &options, &mut done).await,
+            };
+            match sent {
                 Err(error) if done.sent > 0 => Err(error.with_maybe_applied(true)),
                 sent => sent.map(|()| done),
             }
         })
         .await
+    }
+
+    /// Adds to `done`, until that has reached the most.
+    pub(super) async fn redrive_more(
+        &self,
+        group: &str,
+        options: &RedriveOptions,
+        done: &mut Redriven,
+    ) -> Result<()> {
+        let found = self.find(group).await?;
+        if found.settings.dead_letter.is_empty() {
+            return Err(Error::invalid(format!("the group {} has no dead_letter", quoted(group))));
+        }
+        let Some(dead) = self.neighbour(&found.settings.dead_letter).await? else { return Ok(()) };
+        self.send_again(group, &dead, &found, options, done).await
     }
 
     #[boxed]
@@ -111,6 +125,7 @@ impl Stream {
     /// The event that a dead letter is a copy of, if this group gave it up: groups and streams may share a dead-letter stream.
     fn origin(&self, letter: &Event, group: &str) -> Option<EventId> {
         let is_ours = letter.header("ponos-stream")? == self.name() && letter.header("ponos-group")? == group;
-        std::str::from_utf8(&letter.header("ponos-id")?).ok()?.parse().ok().filter(|_| is_ours)
+        let id = std::str::from_utf8(&letter.header("ponos-id")?).ok()?.parse().ok()?;
+        self.shared.own_id(id).filter(|_| is_ours)
     }
 }

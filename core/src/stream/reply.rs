@@ -49,6 +49,12 @@ impl Stream {
     /// # })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub async fn request(&self, topic: &str, payload: impl Into<Bytes>, timeout: Duration) -> Result<Bytes> {
+        if let Some(parted) = self.parted() {
+            return parted
+                .request(topic, payload.into(), timeout)
+                .await
+                .map_err(|error| error.at("stream.request", self.name()));
+        }
         let asked = async {
             if timeout.is_zero() || timeout > LONGEST {
                 let message = format!("the timeout is {timeout:?} and must be from 1 ms to 100 years");

@@ -8,22 +8,23 @@ use std::fmt::Display;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ponos_base::handler::{Cancellation, Host, check_concurrency};
+use ponos_base::handler::{Cancellation, check_concurrency};
 use ponos_base::rt::Tasks;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 
-use self::consumer::{Consumer, Life};
+use self::consumer::Dispatch;
+pub(super) use self::consumer::{Consumer, Starter};
 use self::limit::SharedLimit;
-use super::Stream;
 use super::options::SinkOptions;
-use super::sink::Delivery;
+use super::sink::{Delivery, Sink, Source};
+use super::{PartedServing, Stream};
 
 /// Options of [`Stream::serve_with`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ServeOptions {
-    /// Options of the group and of this consumer. Its `max_in_flight` applies too.
+    /// Options of the group and of this consumer. Its `max_in_flight` applies too; with parts, to each of them.
     pub sink: SinkOptions,
     /// How many events may be processed at the same time. Default: 64.
     pub concurrency: usize,
@@ -84,15 +85,20 @@ impl ServeOptions {
     /// ```
     #[must_use]
     pub fn share_with(mut self, serving: &Serving) -> Self {
-        let limit = serving.consumer.member.limit.clone();
+        let limit = serving.limit.clone();
         self.concurrency = limit.concurrency();
         self.shared = Some((limit, self.concurrency));
         self
     }
 
-    fn limit(&self) -> Result<SharedLimit> {
+    fn limit(&self, parts: usize) -> Result<SharedLimit> {
         let concurrency = self.concurrency;
         check_concurrency(concurrency)?;
+        if parts > 1 && self.sink.max_in_flight < concurrency.min(SinkOptions::default().max_in_flight) {
+            return Err(Error::invalid(
+                "in a stream with parts, max_in_flight bounds the handlers of each part: lower concurrency instead",
+            ));
+        }
         match &self.shared {
             None => Ok(SharedLimit::new(concurrency)),
             Some((limit, shared)) if *shared == concurrency => Ok(limit.clone()),
@@ -148,28 +154,26 @@ impl Stream {
         F: Future<Output = Result<(), E>> + Send + 'static,
         E: Display + 'static,
     {
-        let serving = self.join(group, options, Host::Rust).await?;
-        serving.consumer.tasks.spawn(serving.consumer.clone().dispatch(handler));
-        Ok(serving)
+        let handler = Arc::new(handler);
+        let dispatch =
+            move |consumer: &Arc<Consumer>| consumer.tasks.spawn(consumer.clone().dispatch(handler.clone()));
+        self.join(group, options, Some(Box::new(dispatch))).await
     }
 
     #[boxed]
-    async fn join(&self, group: &str, options: ServeOptions, host: Host) -> Result<Serving> {
-        let limit = options.limit().map_err(|error| error.at("stream.serve", self.name()))?;
+    async fn join(&self, group: &str, options: ServeOptions, dispatch: Option<Dispatch>) -> Result<Serving> {
+        let limit = options.limit(self.parts()).map_err(|error| error.at("stream.serve", self.name()))?;
         let ServeOptions { sink, grace, .. } = options;
         let sink = self.sink_with(group, sink).await?;
-        let consumer = Arc::new(Consumer {
-            runtime: sink.start_runtime(host),
-            sink,
-            meters: self.shared.meters.groups.get(group),
-            counts: Default::default(),
-            tasks: Tasks::new().ok_or_else(|| self.shared.closed())?,
-            member: limit.join(),
-            answers: Default::default(),
-            end: Default::default(),
-        });
-        consumer.tasks.spawn(Life(consumer.clone()).run());
-        Ok(Serving { consumer, grace })
+        let starter = Starter { stream: self.clone(), limit: limit.clone(), dispatch };
+        let consumers = match &sink.0 {
+            Source::Log(sink) => Consumers::One(starter.start(sink.clone())?),
+            Source::Parts(sink) => {
+                let tasks = Tasks::new().ok_or_else(|| self.shared.closed())?;
+                Consumers::Parts(PartedServing::start(sink.clone(), starter, grace, tasks)?)
+            }
+        };
+        Ok(Serving { consumers, sink, limit, grace })
     }
 }
 
@@ -178,13 +182,24 @@ impl Stream {
 #[derive(Debug)]
 #[must_use = "dropped, it ends at once"]
 pub struct Serving {
-    consumer: Arc<Consumer>,
+    consumers: Consumers,
+    sink: Sink,
+    limit: SharedLimit,
     grace: Duration,
+}
+
+#[derive(Debug)]
+enum Consumers {
+    One(Arc<Consumer>),
+    Parts(Arc<PartedServing>),
 }
 
 impl Drop for Serving {
     fn drop(&mut self) {
-        self.consumer.tasks.stop();
+        match &self.consumers {
+            Consumers::One(consumer) => consumer.stop(),
+            Consumers::Parts(parts) => parts.stop(),
+        }
     }
 }
 
@@ -195,8 +210,10 @@ impl Serving {
     ///
     /// *Errors*: as [`Serving::ended`]. If you cancel this call, closing continues.
     pub async fn close(&self) -> Result<()> {
-        self.consumer.runtime.with(|calls| calls.close(self.grace));
-        self.consumer.sink.buffer().drain();
+        match &self.consumers {
+            Consumers::One(consumer) => consumer.begin_closing(self.grace),
+            Consumers::Parts(parts) => parts.begin_closing(),
+        }
         self.ended().await
     }
 
@@ -205,8 +222,10 @@ impl Serving {
     /// *Errors*: the error that ended it, as [`Sink::next`](super::Sink::next) returns it, or the error of
     /// leaving the group, as [`Sink::close`](super::Sink::close) returns it. Cancel safe.
     pub async fn ended(&self) -> Result<()> {
-        drop(self.consumer.end.subscribe().wait_for(Option::is_some).await);
-        self.consumer.end.borrow().iter().try_for_each(|end| end.as_ref().copied().map_err(Error::again))
+        match &self.consumers {
+            Consumers::One(consumer) => consumer.ended().await,
+            Consumers::Parts(parts) => parts.ended().await,
+        }
     }
 
     /// Changes how many events may be processed at the same time. Handlers that are already running continue.
@@ -215,15 +234,17 @@ impl Serving {
     /// *Errors*: `Invalid` for a number out of its limits.
     pub fn set_concurrency(&self, events: usize) -> Result<()> {
         check_concurrency(events).map_err(|error| error.at("serving.set_concurrency", ""))?;
-        self.consumer.member.limit.set_concurrency(events);
+        self.limit.set_concurrency(events);
         Ok(())
     }
 
     /// How many events are being processed, were done, and failed.
     #[must_use]
     pub fn counts(&self) -> ServeCounts {
-        let running = self.consumer.runtime.with(|calls| calls.admitted());
-        ServeCounts { running, ..*self.consumer.counts.lock() }
+        match &self.consumers {
+            Consumers::One(consumer) => consumer.counts(),
+            Consumers::Parts(parts) => parts.counts(),
+        }
     }
 }
 

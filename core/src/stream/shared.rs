@@ -1,9 +1,11 @@
 //! What all handles of one stream in one client share: its link to the engine, what is known of it, its tasks.
 
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use ponos_base::handler::Quarantine;
 use ponos_base::rt::Tasks;
 use ponos_base::time::{self, Instant};
@@ -14,6 +16,8 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
 use ponos_model::format;
 use ponos_model::op_id::OpId;
+use ponos_model::parts::Part;
+use ponos_model::stream::directory::Directory;
 use ponos_model::stream::lineage::Lineage;
 use ponos_model::stream::log::KEEP_ALL;
 use ponos_model::stream::record::EventId;
@@ -21,6 +25,7 @@ use ponos_store::object::{Kind, Object};
 
 use super::local::LocalStream;
 use super::metrics::StreamMeters;
+use super::{DirectoryLink, PartSet};
 use crate::expiry::PolicyTracker;
 use crate::handle::{ClientContext, Handle};
 
@@ -43,12 +48,21 @@ pub(crate) struct Shared {
     pub(super) link: Arc<dyn StreamEngine>,
     pub(super) local: Arc<LocalStream>,
     pub(super) tasks: Tasks,
-    pub(crate) meters: StreamMeters,
+    /// The parts of a stream share them.
+    pub(crate) meters: Arc<StreamMeters>,
     pub(super) tracker: PolicyTracker,
     /// The [doubts](super::local::Known::doubts) at the last read of the policy.
     pub(super) answered_doubts: AtomicU64,
     pub(super) client: ClientContext,
     pub(super) quarantine: Quarantine,
+    /// Of a stream with parts. Its calls go to these, and its own link stays unused.
+    pub(super) parts: Option<Arc<PartSet>>,
+    /// Of one of those parts.
+    pub(super) part: Option<Part>,
+    /// Of a part: the streams that it has sent dead letters to since their directories were checked.
+    pub(super) written_dead_letters: Mutex<BTreeSet<String>>,
+    /// Whether its name has gone to a stream with other parts.
+    pub(super) is_replaced: AtomicBool,
     writer: u64,
     seq: AtomicU64,
 }
@@ -61,19 +75,40 @@ impl Shared {
         mut id: StreamId,
         is_inspected: bool,
     ) -> Result<Arc<Self>> {
-        let ClientContext { engine, timeout, max_value, quarantine, janitor, .. } = client.clone();
+        let engine = &client.engine;
+        let timeout = client.timeout;
+        // Before the first timer, which would panic.
+        tokio::runtime::Handle::try_current().map_err(|_| no_runtime())?;
         let deadline = time::now() + timeout;
-        let tasks = Tasks::new().ok_or_else(|| Error::invalid("ponos runs inside a tokio runtime"))?;
         let local = Arc::new(LocalStream::default());
         let sink: Arc<dyn StreamSink> = local.clone();
         let opening = if is_inspected {
-            id.codec = time::within(deadline, "opening", stored_codec(&*engine, &id)).await?;
+            id.codec = time::within(deadline, "opening", stored_codec(&**engine, &id)).await?;
             engine.inspect_stream(id.clone(), Arc::downgrade(&sink))
         } else {
             engine.stream(id.clone(), Arc::downgrade(&sink))
         };
         let link = time::within(deadline, "opening", opening).await?;
-        let shared = Arc::new(Self {
+        let shared = Self::new(client, id, is_inspected, link, local)?;
+        let tail = match time::within(deadline, "opening", shared.unexpired_tail()).await {
+            Err(error) if format::is_outdated(&error) => migrate(&*shared.link, &shared.id, timeout).await,
+            tail => tail,
+        }?;
+        shared.learn(tail.as_ref(), EventId::default())?;
+        Ok(shared.started())
+    }
+
+    /// A stream of which nothing is known yet.
+    pub(super) fn new(
+        client: &ClientContext,
+        id: StreamId,
+        is_inspected: bool,
+        link: Arc<dyn StreamEngine>,
+        local: Arc<LocalStream>,
+    ) -> Result<Self> {
+        let ClientContext { engine, timeout, max_value, quarantine, janitor, .. } = client.clone();
+        let tasks = Tasks::new().ok_or_else(no_runtime)?;
+        Ok(Self {
             tracker: PolicyTracker::new(
                 Object::new(&id.scope, Kind::Stream, &id.name, ""),
                 engine.clone(),
@@ -87,24 +122,29 @@ impl Shared {
             link,
             local,
             tasks,
-            meters: StreamMeters::default(),
+            meters: Arc::default(),
             answered_doubts: AtomicU64::new(0),
             client: client.clone(),
             quarantine,
+            parts: None,
+            part: None,
+            written_dead_letters: Mutex::default(),
+            is_replaced: AtomicBool::new(false),
             writer: time::random_u64(),
             seq: AtomicU64::new(0),
-        });
-        let tail = match time::within(deadline, "opening", shared.unexpired_tail()).await {
-            Err(error) if format::is_outdated(&error) => migrate(&*shared.link, &shared.id, timeout).await,
-            tail => tail,
-        }?;
-        shared.learn(tail.as_ref(), EventId::default())?;
-        if is_inspected {
-            shared.tasks.spawn(poll(Arc::downgrade(&shared), Ending(shared.local.clone())));
-            return Ok(shared);
+        })
+    }
+
+    /// Starts its task.
+    pub(super) fn started(self) -> Arc<Self> {
+        let shared = Arc::new(self);
+        let ending = Ending(shared.local.clone());
+        if shared.is_inspected {
+            shared.tasks.spawn(poll(Arc::downgrade(&shared), ending));
+        } else {
+            shared.tasks.spawn(release(Arc::downgrade(&shared), ending));
         }
-        shared.tasks.spawn(release(Arc::downgrade(&shared), Ending(shared.local.clone())));
-        Ok(shared)
+        shared
     }
 
     /// Inspects another stream of its scope.
@@ -115,14 +155,15 @@ impl Shared {
 
     /// Destroys a stream without opening it; returns whether it existed.
     pub(crate) async fn destroy(engine: &dyn Engine, id: StreamId) -> Result<bool> {
-        let link = engine.stream(id, Weak::<LocalStream>::new()).await?;
-        destroy(&*link, engine.now()).await
+        let link = engine.stream(id.clone(), Weak::<LocalStream>::new()).await?;
+        destroy(engine, &id, &*link).await
     }
 
     /// The same for this open one.
     pub(super) async fn end_life(&self) -> Result<bool> {
         let existed =
-            time::within(self.deadline(), "destroying", destroy(&*self.link, self.engine.now())).await?;
+            time::within(self.deadline(), "destroying", destroy(&*self.engine, &self.id, &*self.link))
+                .await?;
         self.tracker.learn_end();
         Ok(existed)
     }
@@ -135,6 +176,13 @@ impl Shared {
 
     /// Takes in where the stream is; `heard` was its last event when that was asked.
     fn learn(&self, tail: Option<&Tail>, heard: EventId) -> Result<EventId> {
+        if self.part.is_none() {
+            let directory = tail.and_then(|tail| Directory::decode(&tail.codec));
+            self.set_replaced(directory.is_some());
+            if let Some(directory) = directory {
+                return Err(directory.error());
+            }
+        }
         let Some(tail) = tail else {
             // Newer events have come meanwhile.
             if self.local.known().last == heard {
@@ -163,6 +211,7 @@ impl Shared {
 
     /// Asks the engine where the stream is; the last event is of generation 0 if it does not exist.
     pub(super) async fn ask(&self) -> Result<Option<Tail>> {
+        self.check_part_is_current()?;
         let heard = self.local.known().last;
         let tail =
             time::within(self.deadline(), "asking for the end of the stream", self.unexpired_tail()).await?;
@@ -197,9 +246,25 @@ impl Shared {
     }
 }
 
+fn no_runtime() -> Error {
+    Error::invalid("ponos runs inside a tokio runtime")
+}
+
 /// Destroys a stream, also one that cannot be read. Returns whether it existed: one that has expired did not.
-async fn destroy(link: &dyn StreamEngine, now: u64) -> Result<bool> {
-    let tail = link.tail().await;
+async fn destroy(engine: &dyn Engine, id: &StreamId, link: &dyn StreamEngine) -> Result<bool> {
+    let now = engine.now();
+    let tail = match link.tail().await {
+        // It may be a directory, whose parts nobody would find again.
+        Err(error) if error.is_outage() && !format::is_outdated(&error) => return Err(error),
+        tail => tail,
+    };
+    if let Ok(Some(tail)) = &tail
+        && let Some(directory) = Directory::decode(&tail.codec)
+    {
+        let existed = DirectoryLink::destroy_parts(engine, id, directory.count).await?;
+        link.destroy().await.map_err(|error| error.with_maybe_applied(true))?;
+        return Ok(existed);
+    }
     let was_stored = link.destroy().await?;
     Ok(was_stored && !matches!(tail, Ok(Some(tail)) if tail.has_expired(now)))
 }

@@ -1,13 +1,14 @@
 //! Sinks: consumers of a group, which share its events; each event is answered for.
 
 mod crashes;
+mod log_sink;
 
 use std::ops::Deref;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use ponos_base::handler::{Host, Runtime, Work};
+use ponos_base::handler::{Runtime, Work};
 use ponos_base::lease::Lease;
 use ponos_base::time;
 use ponos_engine::stream::{GroupEngine, Joined, other_settings};
@@ -21,16 +22,17 @@ use ponos_model::stream::record::EventId;
 use ponos_model::stream::settings::{Settings, Start};
 use tokio::sync::Notify;
 
-use super::Stream;
+pub(super) use self::log_sink::LogSink;
 use super::acks::AckKind;
-use super::buffer::{Delivered, DeliveryBuffer};
+use super::buffer::DeliveryBuffer;
 use super::event::{Event, Item};
 use super::inspect::Found;
-use super::options::{SinkOptions, millis};
+use super::options::{SinkOptions, bookmark_of_parts, millis};
 use super::part::Ack;
 use super::pull::{Pull, Pulled};
 use super::shared::Shared;
 use super::task::Task;
+use super::{PartedSink, Stream};
 use crate::handle::Handle;
 
 /// A consumer of a group. It is cheap to clone, so that several tasks can take events from it.
@@ -41,8 +43,12 @@ use crate::handle::Handle;
 /// If a consumer sends no heartbeat for five seconds, the others get its events. So when it cannot reach the
 /// engine for that time, it delivers nothing until a heartbeat succeeds.
 #[derive(Clone)]
-pub struct Sink {
-    inner: Arc<Inner>,
+pub struct Sink(pub(super) Source);
+
+#[derive(Clone)]
+pub(super) enum Source {
+    Log(LogSink),
+    Parts(Arc<PartedSink>),
 }
 
 struct Inner {
@@ -53,6 +59,8 @@ struct Inner {
     runtime: OnceLock<Weak<Runtime<Delivery>>>,
     /// The events whose handlers still run after an injected crash.
     crashed: Mutex<Vec<Ticket>>,
+    /// If it is the sink of a part.
+    whole: OnceLock<Weak<PartedSink>>,
 }
 
 impl Drop for Inner {
@@ -63,7 +71,7 @@ impl Drop for Inner {
 
 impl std::fmt::Debug for Sink {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "Sink({:?} of {:?})", self.inner.group, self.inner.shared.id.name)
+        self.first().fmt(out)
     }
 }
 
@@ -96,23 +104,44 @@ impl Stream {
     /// As [`Stream::sink`], with options: see [`SinkOptions`].
     ///
     /// *Errors*: `Invalid` for an option out of its limits.
+    #[boxed]
     pub async fn sink_with(&self, group: &str, options: SinkOptions) -> Result<Sink> {
-        self.shared
-            .client
-            .through_outages(|| self.open_sink(group, options.clone()))
-            .await
-            .map_err(|error| error.at("stream.sink", self.name()))
+        let open = || async {
+            match self.parted() {
+                Some(parted) => {
+                    self.call("stream.sink", parted.sink(self, group, &options)).await.map(Source::Parts)
+                }
+                None if options.behind.is_some() => Err(bookmark_of_parts()),
+                None => {
+                    Ok(Source::Log(self.open_sink(group, options.clone(), &Settings::default()).await?.0))
+                }
+            }
+        };
+        let source = self.shared.client.through_outages(open).await;
+        source.map(Sink).map_err(|error| error.at("stream.sink", self.name()))
     }
 
-    #[boxed]
-    async fn open_sink(&self, group: &str, options: SinkOptions) -> Result<Sink> {
-        let _pass = self.shared.enter()?;
-        name::check(group)?;
-        let wanted = options.settings(&Settings::default())?;
+    /// Returns the settings that a new group would get.
+    pub(super) fn check_sink(&self, options: &SinkOptions, defaults: &Settings) -> Result<Settings> {
+        let wanted = options.settings(defaults)?;
         self.check_dead_letter(&wanted)?;
         if self.shared.is_inspected {
             return Err(Error::invalid("an inspected stream has no sinks: open it without inspect"));
         }
+        Ok(wanted)
+    }
+
+    /// Joins the group of one log, and returns its settings too. A new group has `defaults` where the options say nothing.
+    #[boxed]
+    pub(super) async fn open_sink(
+        &self,
+        group: &str,
+        options: SinkOptions,
+        defaults: &Settings,
+    ) -> Result<(LogSink, Settings)> {
+        let _pass = self.shared.enter()?;
+        name::check(group)?;
+        let wanted = self.check_sink(&options, defaults)?;
         let SinkOptions { max_in_flight, prefetch, mut from, .. } = options;
         if from == Start::Behind(EventId::default()) {
             from = Start::First; // the position of a reader that was there before the stream
@@ -136,18 +165,36 @@ impl Stream {
         lease.change(|lease, now| lease.renewed(0, now));
         let lease = if membership.has_heartbeats() { lease } else { Lease::new(None) };
         let rules = Rules { ack_wait: settings.ack_wait, max_in_flight, prefetch };
-        let buffer = Arc::new(DeliveryBuffer::new(rules, lease, self.shared.meters.groups.get(group)));
+        let buffer = Arc::new(DeliveryBuffer::new(
+            rules,
+            lease,
+            self.shared.meters.groups.get(group),
+            self.shared.part_index(),
+        ));
         let (shared, group) = (self.shared.clone(), group.to_owned());
         let life = membership.generation();
-        let task =
-            Task::new(shared.clone(), buffer.clone(), group.clone(), settings, membership, group_changed);
+        let task = Task::new(
+            shared.clone(),
+            buffer.clone(),
+            group.clone(),
+            settings.clone(),
+            membership,
+            group_changed,
+        );
         shared.add_sink(&group, &buffer);
         shared.tasks.spawn(task.run());
-        let inner = Inner { buffer, shared, group, runtime: OnceLock::new(), crashed: Mutex::default() };
-        let sink = Sink { inner: Arc::new(inner) };
+        let inner = Inner {
+            buffer,
+            shared,
+            group,
+            runtime: OnceLock::new(),
+            crashed: Mutex::default(),
+            whole: OnceLock::new(),
+        };
+        let sink = LogSink { inner: Arc::new(inner) };
         // The join may have created the stream.
         self.shared.after_write(life, self.shared.deadline()).await;
-        Ok(sink)
+        Ok((sink, settings))
     }
 
     /// Becomes a member of a group, which is new, or has all that the options say; returns its settings.
@@ -180,36 +227,17 @@ impl Stream {
 }
 
 impl Sink {
+    fn first(&self) -> &LogSink {
+        match &self.0 {
+            Source::Log(sink) => sink,
+            Source::Parts(sink) => sink.first(),
+        }
+    }
+
     /// The name of its group.
     #[must_use]
     pub fn group(&self) -> &str {
-        &self.inner.group
-    }
-
-    /// Reads the `ack_wait` of its group, which an edit may change. It does not keep the sink open.
-    pub(super) fn ack_wait(&self) -> Duration {
-        Duration::from_millis(self.inner.buffer.with(|held| held.consumer.ack_wait()))
-    }
-
-    pub(super) fn stream_has_ttl(&self) -> bool {
-        self.inner.shared.tracker.has_ttl()
-    }
-
-    pub(super) fn buffer(&self) -> &DeliveryBuffer {
-        &self.inner.buffer
-    }
-
-    /// A runtime for the handlers of its events. They are cancelled when the sink ends, before it gives their events back.
-    pub(super) fn start_runtime(&self, host: Host) -> Arc<Runtime<Delivery>> {
-        // The consumer has the limit, because it may share that with others.
-        let runtime = Runtime::new(host, usize::MAX, self.inner.buffer.lease.clone());
-        let weak = self.inner.runtime.get_or_init(|| Arc::downgrade(&runtime)).clone();
-        self.inner.buffer.serve(move || {
-            if let Some(runtime) = weak.upgrade() {
-                runtime.with(|calls| calls.close(Duration::ZERO));
-            }
-        });
-        runtime
+        self.first().group()
     }
 
     /// The next item: an event, which you have to acknowledge or give back, a gap or a deletion; `None` when
@@ -218,8 +246,10 @@ impl Sink {
     /// If the engine cannot be reached, it waits. *Errors*: `Internal` and `Invalid` if the data at the
     /// engine are not those of a group of Ponos; then the sink ends. Cancel safe: no item is lost.
     pub async fn next(&self) -> Option<Result<Item<Delivery>>> {
-        let next = self.inner.buffer.next().await?;
-        Some(next.map(|item| self.delivery(item)).map_err(|error| error.at("sink.next", &self.inner.group)))
+        match &self.0 {
+            Source::Log(sink) => sink.next().await,
+            Source::Parts(sink) => sink.next_batch(1).await.map(|mut batch| batch.pop()).transpose(),
+        }
     }
 
     /// Waits for an item, then returns all items that are there, at most `max`; empty at the end.
@@ -227,8 +257,10 @@ impl Sink {
     /// *Errors*: as [`Sink::next`]. Cancel safe. Together with [`Sink::ack_batch`] this is faster for many
     /// events.
     pub async fn next_batch(&self, max: usize) -> Result<Vec<Item<Delivery>>> {
-        let Some(first) = self.inner.buffer.next().await else { return Ok(Vec::new()) };
-        self.batch(first, max)
+        match &self.0 {
+            Source::Log(sink) => sink.next_batch(max).await,
+            Source::Parts(sink) => sink.next_batch(max).await,
+        }
     }
 
     /// Waits until [`Sink::try_next_batch`] has items, or until the end. It takes no items, so no `ack_wait`
@@ -236,55 +268,25 @@ impl Sink {
     ///
     /// Cancel safe.
     pub async fn ready(&self) {
-        self.inner.buffer.ready().await;
+        match &self.0 {
+            Source::Log(sink) => sink.ready().await,
+            Source::Parts(sink) => sink.ready().await,
+        }
     }
 
     /// Returns the items that are there, at most `max`, without waiting; `None` at the end.
     ///
     /// *Errors*: as [`Sink::next`].
     pub fn try_next_batch(&self, max: usize) -> Option<Result<Vec<Item<Delivery>>>> {
-        match self.inner.buffer.take_one() {
-            None => Some(Ok(Vec::new())),
-            Some(first) => Some(self.batch(first?, max)),
+        match &self.0 {
+            Source::Log(sink) => sink.try_next_batch(max),
+            Source::Parts(sink) => sink.try_next_batch(max),
         }
-    }
-
-    fn batch(&self, first: Result<Item<Delivered>>, max: usize) -> Result<Vec<Item<Delivery>>> {
-        let mut batch = vec![first.map_err(|error| error.at("sink.next", &self.inner.group))?];
-        self.inner.buffer.take_more(&mut batch, max);
-        Ok(batch.into_iter().map(|item| self.delivery(item)).collect())
-    }
-
-    /// What is ready now, at most `max`, for handlers that work side by side; nothing at the end.
-    pub(super) fn take_apart(&self, max: usize) -> Vec<Item<Delivery>> {
-        self.inner.buffer.take_apart(max).into_iter().map(|item| self.delivery(item)).collect()
-    }
-
-    /// Answers several events the same way.
-    pub(super) async fn answer(
-        &self,
-        operation: &'static str,
-        events: Vec<Ticket>,
-        fate: AckKind,
-    ) -> Result<()> {
-        self.inner.answer(operation, events, fate).await
-    }
-
-    /// As [`Sink::close`], without waiting for it.
-    pub(super) fn leave(&self) {
-        self.inner.buffer.close();
     }
 
     /// Converts the sink to a [`futures_core::Stream`].
     pub fn into_stream(self) -> impl futures_core::Stream<Item = Result<Item<Delivery>>> + Send + Unpin {
         Pulled::new(self)
-    }
-
-    fn delivery(&self, item: Item<Delivered>) -> Item<Delivery> {
-        item.map(|Delivered { event, place, count, membership, consumer }| {
-            let ticket = Ticket { membership, consumer, place };
-            Delivery { event, ticket, count, inner: self.inner.clone() }
-        })
     }
 
     /// Acknowledges several events of this sink. When this returns, none of them is delivered again.
@@ -297,14 +299,21 @@ impl Sink {
 
     /// As [`Sink::ack_batch`], for events that are identified by their tickets.
     pub async fn ack_tickets(&self, tickets: impl IntoIterator<Item = Ticket>) -> Result<()> {
-        self.inner.answer("sink.ack", tickets, AckKind::Done).await
+        match &self.0 {
+            Source::Log(sink) => sink.inner.answer("sink.ack", tickets, AckKind::Done).await,
+            Source::Parts(sink) => sink.ack(tickets.into_iter().collect()).await,
+        }
     }
 
     /// Returns an event of this sink by its ticket, to acknowledge it without the [`Delivery`].
     #[doc(hidden)]
     #[must_use]
     pub fn redeem(&self, ticket: Ticket) -> Answer<'_> {
-        Answer { ticket, inner: &self.inner }
+        let sink = match &self.0 {
+            Source::Log(sink) => sink,
+            Source::Parts(sink) => sink.sink_of(ticket),
+        };
+        Answer { ticket, inner: &sink.inner }
     }
 
     /// Leaves the group. Acknowledgements that were given before are sent; events that are not acknowledged
@@ -314,10 +323,10 @@ impl Sink {
     /// about five seconds. A second call does nothing.
     #[boxed]
     pub async fn close(&self) -> Result<()> {
-        self.inner.buffer.close();
-        let ended =
-            time::within(self.inner.shared.deadline(), "leaving the group", self.inner.buffer.ended());
-        ended.await.map_err(|error| error.at("sink.close", &self.inner.group))
+        match &self.0 {
+            Source::Log(sink) => sink.close().await,
+            Source::Parts(sink) => sink.close().await,
+        }
     }
 }
 
@@ -394,7 +403,8 @@ impl Delivery {
     /// The sink that has delivered it.
     #[must_use]
     pub fn sink(&self) -> Sink {
-        Sink { inner: self.inner.clone() }
+        let whole = self.inner.whole.get().and_then(Weak::upgrade);
+        Sink(whole.map_or_else(|| Source::Log(LogSink { inner: self.inner.clone() }), Source::Parts))
     }
 
     /// Its ticket.
@@ -544,6 +554,6 @@ impl Inner {
             ErrorKind::Timeout => error.with_maybe_applied(true),
             _ => error,
         });
-        refused.and(heard).map_err(|error| error.at(operation, &self.group))
+        refused.and(heard).map_err(|error| self.shared.explain(error).at(operation, &self.group))
     }
 }

@@ -81,6 +81,7 @@ var options = map[string]any{
 	"overlap Overlap":          ponos.Overlapping,
 	"park bool":                ponos.Park,
 	"partitions u16":           ponos.Partitions,
+	"parts usize":              ponos.Parts,
 	"paused bool":              ponos.Paused,
 	"period Duration":          ponos.Period,
 	"persist bool":             ponos.Persist,

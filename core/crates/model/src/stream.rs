@@ -3,9 +3,11 @@
 //! [`topic`] and [`record`] say what an event is, [`log`] what publishing and retention mean, [`cursor`] where a reader is, [`group`]
 //! which consumer holds which events, [`consumer`] what one of them may deliver, and [`merge`] in which order several streams are read.
 
+pub mod bookmark;
 pub mod consumer;
 pub mod crashes;
 pub mod cursor;
+pub mod directory;
 pub mod failures;
 pub mod fair_limit;
 pub mod group;

@@ -10,7 +10,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::{TryFutureExt, join_all};
 use parking_lot::Mutex;
-use ponos_base::handler::{Cancellation, Condition, Finished, PANICKED, Permit, Runtime, first_line};
+use ponos_base::handler::{Cancellation, Condition, Finished, Host, PANICKED, Permit, Runtime, first_line};
 use ponos_base::rt::{Gate, Tasks, span};
 use ponos_base::time;
 use ponos_macros::boxed;
@@ -20,11 +20,12 @@ use tokio::sync::watch;
 use tracing::Instrument;
 
 use super::ServeCounts;
-use super::limit::Member;
+use super::limit::{Member, SharedLimit};
+use crate::stream::Stream;
 use crate::stream::acks::AckKind;
 use crate::stream::event::Item;
 use crate::stream::metrics::GroupMeters;
-use crate::stream::sink::{Delivery, Sink};
+use crate::stream::sink::{Delivery, LogSink};
 
 /// The longest pause between two restarts of `ack_wait`, which an edit of the group may shorten.
 const LOOK: Duration = Duration::from_secs(1);
@@ -33,8 +34,8 @@ const LOOK: Duration = Duration::from_secs(1);
 pub(super) const TERMS: Terms = Terms { is_unlimited: false, is_cooperative: true, time_limit: None };
 
 #[derive(Debug)]
-pub(super) struct Consumer {
-    pub(super) sink: Sink,
+pub(in crate::stream) struct Consumer {
+    pub(super) sink: LogSink,
     pub(super) runtime: Arc<Runtime<Delivery>>,
     pub(super) member: Member,
     pub(super) meters: Arc<GroupMeters>,
@@ -45,8 +46,40 @@ pub(super) struct Consumer {
     pub(super) end: watch::Sender<Option<Result<()>>>,
 }
 
+/// Starts the task that calls a handler in Rust.
+pub(super) type Dispatch = Box<dyn Fn(&Arc<Consumer>) + Send + Sync>;
+
+/// Makes consumers of sinks, all with the same handler and limit.
+pub(in crate::stream) struct Starter {
+    pub(super) stream: Stream,
+    pub(super) limit: SharedLimit,
+    /// Absent if another language fetches the events.
+    pub(super) dispatch: Option<Dispatch>,
+}
+
+impl Starter {
+    pub(in crate::stream) fn start(&self, sink: LogSink) -> Result<Arc<Consumer>> {
+        let shared = &self.stream.shared;
+        let consumer = Arc::new(Consumer {
+            runtime: sink.start_runtime(if self.dispatch.is_some() { Host::Rust } else { Host::Foreign }),
+            meters: shared.meters.groups.get(sink.group()),
+            sink,
+            counts: Default::default(),
+            tasks: Tasks::new().ok_or_else(|| shared.closed())?,
+            member: self.limit.join(),
+            answers: Default::default(),
+            end: Default::default(),
+        });
+        consumer.tasks.spawn(Life(consumer.clone()).run());
+        if let Some(dispatch) = &self.dispatch {
+            dispatch(&consumer);
+        }
+        Ok(consumer)
+    }
+}
+
 /// Ends a consumer, however its task ends.
-pub(super) struct Life(pub(super) Arc<Consumer>);
+struct Life(Arc<Consumer>);
 
 impl Drop for Life {
     fn drop(&mut self) {
@@ -64,7 +97,7 @@ impl Drop for Life {
 impl Life {
     /// Serves until it is closed or the sink has ended, and leaves the group.
     #[boxed]
-    pub(super) async fn run(self) {
+    async fn run(self) {
         let Consumer { sink, runtime, counts, answers, .. } = &*self.0;
         tokio::select! {
             biased;
@@ -81,6 +114,25 @@ impl Life {
 }
 
 impl Consumer {
+    pub(in crate::stream) fn stop(&self) {
+        self.tasks.stop();
+    }
+
+    pub(in crate::stream) fn begin_closing(&self, grace: Duration) {
+        self.runtime.with(|calls| calls.close(grace));
+        self.sink.buffer().drain();
+    }
+
+    pub(in crate::stream) async fn ended(&self) -> Result<()> {
+        drop(self.end.subscribe().wait_for(Option::is_some).await);
+        self.end.borrow().iter().try_for_each(|end| end.as_ref().copied().map_err(Error::again))
+    }
+
+    pub(in crate::stream) fn counts(&self) -> ServeCounts {
+        let running = self.runtime.with(|calls| calls.admitted());
+        ServeCounts { running, ..*self.counts.lock() }
+    }
+
     /// Restarts the `ack_wait` of events for as long as their handlers run, and cancels those that an operator has taken away.
     async fn keep_events(&self) -> Infallible {
         loop {
@@ -136,13 +188,12 @@ impl Consumer {
     }
 
     /// Starts a task for each event, with a handler in Rust.
-    pub(super) async fn dispatch<H, F, E>(self: Arc<Self>, handler: H)
+    pub(super) async fn dispatch<H, F, E>(self: Arc<Self>, handler: Arc<H>)
     where
         H: Fn(Delivery, Cancellation) -> F + Send + Sync + 'static,
         F: Future<Output = Result<(), E>> + Send + 'static,
         E: Display + 'static,
     {
-        let handler = Arc::new(handler);
         loop {
             self.has_work().await;
             let admitted: Vec<_> = self.runtime.with(|calls| {

@@ -2,11 +2,11 @@
 //!
 //! So nothing of it is ever run by a thread of the core, and an event counts as delivered only when it was fetched.
 
-use ponos_base::handler::{Condition, End, Fetched, Host};
+use ponos_base::handler::{Condition, End, Fetched};
 use ponos_model::error::Result;
 
 use super::consumer::TERMS;
-use super::{ServeOptions, Serving};
+use super::{Consumer, Consumers, ServeOptions, Serving};
 use crate::stream::Stream;
 use crate::stream::sink::{Delivery, Sink};
 
@@ -17,7 +17,7 @@ impl Stream {
     /// The same.
     #[doc(hidden)]
     pub async fn serve_hosted(&self, group: &str, options: ServeOptions) -> Result<Serving> {
-        self.join(group, options, Host::Foreign).await
+        self.join(group, options, None).await
     }
 }
 
@@ -26,36 +26,57 @@ impl Serving {
     /// What gives the events: handlers may answer them by themselves.
     #[must_use]
     pub fn sink(&self) -> &Sink {
-        &self.consumer.sink
+        &self.sink
     }
 
     /// Waits until there is something to [fetch](Self::fetch), or the end.
     pub async fn ready(&self) {
-        tokio::select! {
-            biased;
-            () = self.consumer.runtime.until(Condition::HasNews) => {}
-            () = self.consumer.has_work() => {}
+        match &self.consumers {
+            Consumers::One(consumer) => consumer.ready().await,
+            Consumers::Parts(parts) => parts.ready().await,
         }
     }
 
     /// What is there for handlers, with at most so many events; `None` at the end.
     #[must_use]
     pub fn fetch(&self, most: usize) -> Option<Fetched<Delivery>> {
-        let consumer = &self.consumer;
-        consumer.runtime.fetch(most, |room| consumer.take(room).map(|event| (TERMS, event)).collect())
+        match &self.consumers {
+            Consumers::One(consumer) => consumer.fetch(most),
+            Consumers::Parts(parts) => parts.fetch(most),
+        }
     }
 
     /// These handlers have finished: each event is acknowledged, or delivered again if there is an error.
     pub fn reply(&self, ended: Vec<(u64, End)>) {
+        match &self.consumers {
+            Consumers::One(consumer) => consumer.reply(ended),
+            Consumers::Parts(parts) => parts.reply(ended),
+        }
+    }
+}
+
+impl Consumer {
+    pub(in crate::stream) async fn ready(&self) {
+        tokio::select! {
+            biased;
+            () = self.runtime.until(Condition::HasNews) => {}
+            () = self.has_work() => {}
+        }
+    }
+
+    pub(in crate::stream) fn fetch(&self, most: usize) -> Option<Fetched<Delivery>> {
+        self.runtime.fetch(most, |room| self.take(room).map(|event| (TERMS, event)).collect())
+    }
+
+    pub(in crate::stream) fn reply(&self, ended: Vec<(u64, End)>) {
         if ended.is_empty() {
             return;
         }
-        let consumer = &self.consumer;
-        let pass = consumer.answers.enter();
-        let finished = consumer.runtime.reply(ended);
-        consumer.member.finish(finished.len());
-        let answered = consumer.answer(finished);
-        consumer.tasks.spawn(async move {
+        let pass = self.answers.enter();
+        let finished = self.runtime.reply(ended);
+        self.member.finish(finished.len());
+        let answered = self.answer(finished);
+        self.tasks.spawn(async move {
             answered.await;
             drop(pass);
         });

@@ -12,7 +12,7 @@ use ponos_model::stream::fair_limit::{FairLimit, MemberId, Share};
 use tokio::sync::watch;
 
 use crate::stream::event::Item;
-use crate::stream::sink::{Delivery, Sink};
+use crate::stream::sink::{Delivery, LogSink};
 
 /// How long granted permits stay with a member that does not use them. It may have given its prefetched
 /// events back while it waited, and needs a round trip for new ones. But they may also be gone, or its event
@@ -81,7 +81,7 @@ impl SharedLimit {
 /// The consumer of one stream, as a member of a limit.
 #[derive(Debug)]
 pub(super) struct Member {
-    pub(super) limit: SharedLimit,
+    limit: SharedLimit,
     id: MemberId,
     share: watch::Receiver<Share>,
 }
@@ -99,7 +99,7 @@ impl Member {
     }
 
     /// Takes as many items as it has permits for, at most `max`. Each event holds one until it is finished.
-    pub(super) fn take(&self, sink: &Sink, max: usize) -> Vec<Item<Delivery>> {
+    pub(super) fn take(&self, sink: &LogSink, max: usize) -> Vec<Item<Delivery>> {
         self.limit.change(|State { rules, .. }| {
             let items = sink.take_apart(max.min(rules.share(self.id).granted));
             if !items.is_empty() {
@@ -131,7 +131,7 @@ impl Member {
     }
 
     /// Requests permits whenever the sink has events, and gives back those that stay unused.
-    pub(super) async fn request_permits(&self, sink: &Sink) -> Infallible {
+    pub(super) async fn request_permits(&self, sink: &LogSink) -> Infallible {
         let mut is_shared = self.limit.0.lock().is_shared.subscribe();
         set(&mut is_shared).await;
         let mut share = self.share.clone();

@@ -170,7 +170,7 @@ impl Task {
         for handed in &ack.events {
             let event = self.buffer.with(|held| held.events.get(&handed.place).cloned());
             let Some(event) = event else { continue };
-            tracing::warn!(group = self.group, id = %event.id(), reason, "an event is given up");
+            tracing::warn!(group = self.group, id = %self.shared.whole_id(event.id()), reason, "an event is given up");
             let step = self.burial(handed, &event, [("ponos-reason", reason), ("ponos-error", error)]);
             let burying = self.shared.engine.step(step);
             match time::within(self.shared.deadline(), "the dead letter", burying).await? {
@@ -192,6 +192,7 @@ impl Task {
             });
         }
         if let Some(dead_letters) = self.dead_letter_stream() {
+            self.shared.note_dead_letter(dead_letters.name());
             self.shared.client.janitor.visit_soon(dead_letters);
         }
         Ok(Turn::Worked)
@@ -226,7 +227,7 @@ impl Task {
             let about = [
                 ("ponos-stream", self.shared.id.name.clone()),
                 ("ponos-group", self.group.clone()),
-                ("ponos-id", event.id().to_string()),
+                ("ponos-id", self.shared.whole_id(event.id()).to_string()),
                 ("ponos-deliveries", count.to_string()),
             ];
             // What was said when it was given up before is over.

@@ -11,6 +11,18 @@ use crate::activity::{REPORT, comparison, is_hung};
 use crate::error::{excerpt, quoted};
 use crate::why::{WaitCause, Why, rounded};
 
+/// The causes that need an operator while a group runs, the most urgent first.
+const TROUBLES: [WaitCause; 4] =
+    [WaitCause::WorkerLost, WaitCause::WorkerStuck, WaitCause::Hung, WaitCause::Backoff];
+
+/// The place of a cause in the order of [`Facts::causes`].
+#[must_use]
+pub fn urgency(cause: WaitCause) -> usize {
+    let stops = [WaitCause::Paused, WaitCause::NoWorker];
+    let mut order = stops.into_iter().chain(TROUBLES).chain([WaitCause::Busy, WaitCause::Running]);
+    order.position(|other| other == cause).unwrap_or(usize::MAX)
+}
+
 /// A group and its stream at one moment.
 #[derive(Clone, Copy, Debug)]
 pub struct Facts<'a> {
@@ -59,8 +71,7 @@ impl Facts<'_> {
             let stopped = stopped.counting(Some((lag + self.group.pending()) as usize), None);
             return [stopped].into_iter().chain(of(WaitCause::Backoff)).collect();
         }
-        let troubles = [WaitCause::WorkerLost, WaitCause::WorkerStuck, WaitCause::Hung, WaitCause::Backoff];
-        let mut causes: Vec<Why> = troubles.into_iter().filter_map(of).collect();
+        let mut causes: Vec<Why> = TROUBLES.into_iter().filter_map(of).collect();
         let queued = lag + by_cause.get(&WaitCause::Busy).map_or(0, |(_, count)| *count as u64);
         // Beside a trouble, events may wait only because of that. More consumers help if the present ones get work done.
         if queued > 0 && (causes.is_empty() || (lag > 0 && self.pace() > 0)) {

@@ -8,12 +8,13 @@ use std::str::FromStr;
 
 use bytes::Bytes;
 use ponos_model::error::{Error, Result, quoted};
-use ponos_model::name;
 use ponos_model::op_id::OpId;
 use ponos_model::policy::Policy;
+use ponos_model::stream::directory::{Directory, EVENTS_PER_TURN, routing_name};
 use ponos_model::stream::log::{Item, KEEP_ALL, Retention, WhenBehind};
 use ponos_model::stream::record::{Draft, MAX_HEADER, MAX_HEADERS, MAX_KEY, Record};
 use ponos_model::stream::topic;
+use ponos_model::{format, name, parts};
 use ponos_pool_model::pool::assign::slot_of;
 use ponos_pool_model::pool::command::{Add, Command, Reply, Signal};
 use ponos_pool_model::pool::records::{OWN_ID, Routing, Settings, Spec};
@@ -241,6 +242,9 @@ fn plain_add(request: &Request, settings: &Settings, now: u64) -> Result<Add> {
 
 fn publish_event(tx: &mut Transaction<'_>, number: u64, request: &Request) -> Result<()> {
     let (stream, policy) = Stream::unexpired(tx, &request.object(Kind::Stream, "")?)?;
+    if let Some(directory) = Directory::decode(&stream.codec) {
+        return publish_event(tx, number, &publish_in_part(request, number, &directory)?);
+    }
     let codec = match request.fields.get("codec") {
         Some(codec) => codec,
         None if stream.exists() => &*stream.codec,
@@ -277,6 +281,29 @@ fn publish_event(tx: &mut Transaction<'_>, number: u64, request: &Request) -> Re
         publish::maintain(tx, &object, wanted)?;
     }
     publish::publish_committed(tx, &object, item, &keep)
+}
+
+/// The same request for the part of its event.
+fn publish_in_part(request: &Request, number: u64, directory: &Directory) -> Result<Request> {
+    if let Some(codec) = request.fields.get("codec") {
+        format::check_codec("stream", &directory.codec, codec)?;
+    }
+    let packed = request.has("packed").then(|| Record::unpack(request.data.clone())).flatten();
+    let key = packed.as_ref().map_or_else(|| request.text("key"), Record::key);
+    let count = directory.count;
+    let index = match routing_name(key, request.text("dedup_id")) {
+        Some(name) => parts::index_of(name.as_bytes(), count),
+        None => (number / EVENTS_PER_TURN) as usize % count,
+    };
+    let scope = parts::Part { index, count }.scope(request.text("scope"));
+    let mut routed = request.clone().with("scope", scope).with("codec", &directory.codec);
+    for field in ["max_len", "max_bytes"] {
+        if let Some(limit) = request.parsed(field)? {
+            routed = routed.with(field, directory.share(limit));
+        }
+    }
+    // A handle that knows the parts names the part itself. The settings of any other were meant for a stream without parts.
+    Ok(routed.naming(Policy::default()))
 }
 
 fn plain_event(request: &Request, id: OpId) -> Result<Record> {

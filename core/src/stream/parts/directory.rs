@@ -1,0 +1,167 @@
+//! Reads, creates and deletes the directory of a stream, and its copy.
+
+use std::future::pending;
+use std::sync::Weak;
+use std::time::Duration;
+
+use futures_util::future::{TryFutureExt, try_join_all};
+use ponos_base::time;
+use ponos_engine::Engine;
+use ponos_engine::stream::StreamId;
+use ponos_macros::boxed;
+use ponos_model::error::{Error, ErrorKind, Result, quoted};
+use ponos_model::format;
+use ponos_model::parts::{self, Part};
+use ponos_model::policy::{Policy, Ttl};
+use ponos_model::stream::directory::Directory;
+use ponos_model::stream::settings::{Settings, Start};
+use ponos_store::object::{Kind, Object};
+
+use crate::handle::ClientContext;
+use crate::stream::Shared;
+use crate::stream::local::LocalStream;
+
+/// How long a call waits for a shard that it can do without.
+pub(super) const SHARD_PATIENCE: Duration = Duration::from_secs(1);
+
+/// The group that exists for a moment, because a join creates a stream without an event.
+const CREATING_GROUP: &str = "ponos-creating";
+
+/// The place of a directory: the user's scope and name.
+#[derive(Clone)]
+pub(crate) struct DirectoryLink {
+    pub(super) client: ClientContext,
+    pub(super) id: StreamId,
+}
+
+impl DirectoryLink {
+    pub(crate) fn new(client: &ClientContext, id: &StreamId) -> Self {
+        Self { client: client.clone(), id: id.clone() }
+    }
+
+    /// That of another stream of the same scope.
+    pub(super) fn neighbour(&self, name: &str) -> Self {
+        Self::new(&self.client, &StreamId { name: name.to_owned(), ..self.id.clone() })
+    }
+
+    fn copy(&self) -> Self {
+        Self::new(&self.client, &StreamId { scope: parts::copy_scope(&self.id.scope), ..self.id.clone() })
+    }
+
+    /// What is stored there. An ordinary stream counts as one part.
+    #[boxed]
+    pub(super) async fn read(&self) -> Result<Option<Directory>> {
+        let engine = &self.client.engine;
+        let reading =
+            async { engine.inspect_stream(self.id.clone(), Weak::<LocalStream>::new()).await?.tail().await };
+        let tail =
+            time::within(time::after(self.client.timeout), "reading the number of parts", reading).await?;
+        let tail = tail.filter(|tail| !tail.has_expired(engine.now()));
+        Ok(tail.map(|tail| Directory::decode(&tail.codec).unwrap_or_else(|| Directory::new(1, &tail.codec))))
+    }
+
+    /// Gives the directory time to answer, and then reads its copy. It waits for ever if there is none.
+    #[boxed]
+    pub(super) async fn copy_after_silence(&self) -> Directory {
+        time::sleep_awake(time::awake() + SHARD_PATIENCE.min(self.client.timeout / 2)).await;
+        match self.copy().read().await {
+            Ok(Some(copy)) if copy.count > 1 => copy,
+            _ => pending().await,
+        }
+    }
+
+    /// Creates the directory unless the name is taken, and returns what it has then.
+    #[boxed]
+    pub(super) async fn establish(&self, wanted: &Directory) -> Result<Directory> {
+        let found = tokio::select! {
+            biased;
+            found = self.client.through_outages(|| self.read_or_create(wanted)) => found?,
+            copy = self.copy_after_silence() => return Ok(copy),
+        };
+        if found == *wanted
+            && let Err(error) =
+                time::within(time::after(SHARD_PATIENCE), "copying", self.write_copy(wanted)).await
+        {
+            tracing::debug!(stream = self.id.name, %error, "the number of parts has no copy yet");
+        }
+        Ok(found)
+    }
+
+    async fn write_copy(&self, wanted: &Directory) -> Result<()> {
+        let copy = self.copy();
+        // It is left of an earlier stream, whose directory was lost.
+        if copy.read_or_create(wanted).await? != *wanted {
+            self.client.engine.stream(copy.id.clone(), Weak::<LocalStream>::new()).await?.destroy().await?;
+            copy.read_or_create(wanted).await?;
+        }
+        Ok(())
+    }
+
+    #[boxed]
+    async fn read_or_create(&self, wanted: &Directory) -> Result<Directory> {
+        if let Some(found) = self.read().await? {
+            return Ok(found);
+        }
+        match time::within(
+            time::after(self.client.timeout),
+            "storing the number of parts",
+            self.create(wanted),
+        )
+        .await
+        {
+            // Another program was first, so the engine has refused the codec.
+            Err(error) if error.kind() == ErrorKind::Invalid => self.read().await?.ok_or(error),
+            created => created.map(|()| wanted.clone()),
+        }
+    }
+
+    async fn create(&self, wanted: &Directory) -> Result<()> {
+        let engine = &*self.client.engine;
+        create_empty(engine, StreamId { codec: wanted.encode(), ..self.id.clone() }).await?;
+        // A handle without parts may have declared a time to live. The change also wakes its readers, which then get their error.
+        let for_ever = Policy { ttl: Some(Ttl::Unlimited), ..Policy::default() };
+        engine
+            .maintain(Object::new(&self.id.scope, Kind::Stream, &self.id.name, ""), for_ever)
+            .await
+            .map(drop)
+    }
+
+    /// Refuses a stream that has another number of parts or another codec.
+    pub(super) fn check(&self, found: &Directory, wanted: &Directory) -> Result<()> {
+        if found.count != wanted.count {
+            return Err(Error::invalid(format!(
+                "the stream {} was created with parts={}, not {}",
+                quoted(&self.id.name),
+                found.count,
+                wanted.count
+            )));
+        }
+        format::check_codec("stream", &found.codec, &wanted.codec)
+    }
+
+    /// Destroys the parts and the copy; returns whether a part existed. The directory has to go last, so that the call can be repeated.
+    #[boxed]
+    pub(in crate::stream) async fn destroy_parts(
+        engine: &dyn Engine,
+        id: &StreamId,
+        count: usize,
+    ) -> Result<bool> {
+        let destroy = |part: Part| {
+            let id = StreamId { scope: part.scope(&id.scope), ..id.clone() };
+            Shared::destroy(engine, id).map_err(move |error| part.explain(error).with_maybe_applied(true))
+        };
+        let existed = try_join_all(Part::all(count).map(destroy)).await?;
+        let copy = StreamId { scope: parts::copy_scope(&id.scope), ..id.clone() };
+        let removal = async { engine.stream(copy, Weak::<LocalStream>::new()).await?.destroy().await };
+        removal.await.map_err(|error| error.with_maybe_applied(true))?;
+        Ok(existed.contains(&true))
+    }
+}
+
+/// Creates a stream without events. The engine refuses that if it exists with another codec.
+#[boxed]
+pub(super) async fn create_empty(engine: &dyn Engine, id: StreamId) -> Result<()> {
+    let link = engine.stream(id, Weak::<LocalStream>::new()).await?;
+    link.join(CREATING_GROUP.to_owned(), Settings::default(), Start::End).await?;
+    link.delete_group(CREATING_GROUP.to_owned()).await.map(drop)
+}

@@ -1,0 +1,217 @@
+//! The parts that all handles of a stream in one client share, and the task that keeps them in line with the directory.
+//!
+//! Handles outlive a `destroy`, and a server may lose the directory. So it is written again whenever a part exists without it. If the
+//! name has gone to a stream with other parts meanwhile, all calls of these handles fail.
+
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::sync::{Arc, OnceLock, Weak};
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use parking_lot::Mutex;
+use ponos_base::time;
+use ponos_engine::stream::{StreamId, StreamSink};
+use ponos_macros::boxed;
+use ponos_model::error::Result;
+use ponos_model::parts::Part;
+use ponos_model::stream::directory::{Directory, EVENTS_PER_TURN};
+
+use super::DirectoryLink;
+use super::lazy_link::LazyLink;
+use crate::handle::{Handle, OpenObject};
+use crate::stream::local::LocalStream;
+use crate::stream::{Shared, Stream};
+
+/// How often the directory is read, and missing parts are tried.
+const CHECK_INTERVAL: Duration = Duration::from_secs(3);
+
+/// A turn takes at most this fraction of what a part keeps, so that the parts together keep about the newest events.
+const TURNS_PER_MAX_LEN: u64 = 8;
+
+pub(in crate::stream) struct PartSet {
+    pub(super) link: DirectoryLink,
+    pub(super) directory: Directory,
+    parts: Vec<OpenPart>,
+    /// Absent until the first event without a key.
+    turn: Mutex<Option<Turn>>,
+}
+
+struct OpenPart {
+    object: Arc<OpenObject<Shared>>,
+    /// Keeps the part open while the handles of the program come and go.
+    anchor: Arc<Handle<Shared>>,
+    /// The generation in which the directory was last checked for it.
+    confirmed_generation: AtomicU64,
+    is_missing: AtomicBool,
+}
+
+/// The part that takes the events without a key now, and how many it has taken.
+struct Turn {
+    index: usize,
+    events: u64,
+}
+
+impl DirectoryLink {
+    /// Opens the whole stream, without a call to the engine.
+    pub(crate) fn open_parts(&self, directory: &Directory, is_inspected: bool) -> Result<Arc<Shared>> {
+        let id = StreamId { codec: directory.codec.clone(), ..self.id.clone() };
+        let mut whole = self.unattached(id.clone(), is_inspected)?;
+        let open = |part: Part| {
+            let mut shared =
+                self.unattached(StreamId { scope: part.scope(&id.scope), ..id.clone() }, is_inspected)?;
+            shared.part = Some(part);
+            shared.meters = whole.meters.clone();
+            let object = OpenObject::new(shared.started(), &self.client);
+            let anchor = object.handle().expect("a new object is open");
+            Ok(OpenPart { object, anchor, confirmed_generation: 0.into(), is_missing: false.into() })
+        };
+        let parts = Part::all(directory.count).map(open).collect::<Result<_>>()?;
+        let set = Arc::new(PartSet {
+            link: self.clone(),
+            directory: directory.clone(),
+            parts,
+            turn: Mutex::default(),
+        });
+        whole.tasks.spawn(keep_checking(Arc::downgrade(&set)));
+        whole.parts = Some(set);
+        Ok(Arc::new(whole))
+    }
+
+    fn unattached(&self, id: StreamId, is_inspected: bool) -> Result<Shared> {
+        let local = Arc::new(LocalStream::default());
+        let sink: Arc<dyn StreamSink> = local.clone();
+        let link = LazyLink {
+            engine: self.client.engine.clone(),
+            id: id.clone(),
+            sink: Arc::downgrade(&sink),
+            is_inspected,
+            link: OnceLock::new(),
+            attaching: Default::default(),
+        };
+        Shared::new(&self.client, id, is_inspected, Arc::new(link), local)
+    }
+}
+
+impl PartSet {
+    pub(in crate::stream) fn iter(&self) -> impl Iterator<Item = &Shared> {
+        self.parts.iter().map(|part| &*part.object.shared)
+    }
+
+    /// `None` if it is closed.
+    pub(super) fn new_handles(&self) -> Option<Vec<Stream>> {
+        self.parts.iter().map(|part| Some(Stream { shared: part.object.handle()? })).collect()
+    }
+
+    #[boxed]
+    pub(in crate::stream) async fn close(&self) {
+        join_all(self.parts.iter().map(|part| part.object.close())).await;
+    }
+
+    pub(super) fn set_missing(&self, index: usize, is_missing: bool) {
+        self.parts[index].is_missing.store(is_missing, Relaxed);
+    }
+
+    /// The part for events that may go to any.
+    pub(super) fn take_turn(&self, events: u64) -> usize {
+        let count = self.parts.len();
+        let max_len =
+            self.iter().find_map(|part| Some(part.tracker.reading()).filter(|read| read.generation > 0));
+        let max_len = max_len.and_then(|reading| reading.record.policy.max_len).unwrap_or(u64::MAX);
+        let length = (max_len / TURNS_PER_MAX_LEN).clamp(1, EVENTS_PER_TURN);
+        let mut turn = self.turn.lock();
+        let turn = turn.get_or_insert_with(|| {
+            // So programs that publish one event and end also take turns.
+            let published: u64 = self.iter().map(|part| part.local.known().last.seq).sum();
+            Turn { index: (published / length) as usize % count, events: published % length }
+        });
+        let is_there = |index: &usize| !self.parts[*index].is_missing.load(Relaxed);
+        if turn.events >= length || !is_there(&turn.index) {
+            let next = (1..=count).map(|step| (turn.index + step) % count).find(is_there);
+            *turn = Turn { index: next.unwrap_or(turn.index), events: 0 };
+        }
+        turn.events += events;
+        turn.index
+    }
+
+    /// Takes in what is stored under the name now.
+    pub(super) fn learn(&self, found: &Directory) {
+        self.iter().for_each(|part| part.set_replaced(*found != self.directory));
+    }
+
+    /// Fails if the name has gone to another stream.
+    pub(super) fn check_current(&self) -> Result<()> {
+        self.parts[0].anchor.check_part_is_current()
+    }
+
+    /// To be called when the directory has just been read.
+    pub(super) fn confirm_existing_parts(&self) {
+        for index in 0..self.parts.len() {
+            self.take_new_generation(index);
+        }
+    }
+
+    /// Whether a part has begun a generation. Only the first caller is told.
+    pub(super) fn take_new_generation(&self, index: usize) -> bool {
+        let part = &self.parts[index];
+        let generation = part.anchor.tracker.reading().generation;
+        part.confirmed_generation.swap(generation, Relaxed) != generation
+    }
+
+    /// Reads the directory, and writes it again if a part exists without it.
+    #[boxed]
+    pub(super) async fn verify(&self) -> Result<()> {
+        let found = match self.link.read().await? {
+            Some(found) => found,
+            None if self.needs_directory().await => self.link.establish(&self.directory).await?,
+            None => return Ok(()),
+        };
+        self.learn(&found);
+        self.check_current()
+    }
+
+    async fn needs_directory(&self) -> bool {
+        // What is known here may be older than a `destroy`, so those parts are asked.
+        let may_exist = |part: &&Shared| !part.is_inspected && part.local.known().last.generation > 0;
+        let asked: Vec<_> = self.iter().filter(may_exist).map(Shared::ask).collect();
+        join_all(asked).await.iter().any(|tail| matches!(tail, Ok(Some(_))))
+    }
+
+    /// A dead letter is written in one step with its event, and so in the scope of the part. So its stream has the same parts.
+    #[boxed]
+    pub(super) async fn establish_dead_letter(&self, name: &str) -> Result<()> {
+        let link = self.link.neighbour(name);
+        let found = link.establish(&self.directory).await?;
+        link.check(&found, &self.directory).map_err(|error| {
+            error.prefixed("a dead-letter stream needs the parts and the codec of its source")
+        })
+    }
+
+    #[boxed]
+    async fn look_after(&self, part: &OpenPart) {
+        if part.is_missing.load(Relaxed) && part.anchor.ask().await.is_ok() {
+            part.is_missing.store(false, Relaxed);
+        }
+        let written = std::mem::take(&mut *part.anchor.written_dead_letters.lock());
+        for name in written {
+            match self.establish_dead_letter(&name).await {
+                Ok(()) => {}
+                Err(error) if error.passes() => part.anchor.note_dead_letter(&name),
+                Err(error) => {
+                    tracing::warn!(%error, "dead letters cannot be read by the name of their stream")
+                }
+            }
+        }
+    }
+}
+
+#[boxed]
+async fn keep_checking(set: Weak<PartSet>) {
+    loop {
+        time::sleep_awake(time::awake() + CHECK_INTERVAL).await;
+        let Some(set) = set.upgrade().filter(|set| !set.link.client.gate.is_closed()) else { return };
+        let parts = join_all(set.parts.iter().map(|part| set.look_after(part)));
+        if let (Err(error), _) = tokio::join!(set.verify(), parts) {
+            tracing::debug!(stream = set.link.id.name, %error, "the number of parts is not confirmed");
+        }
+    }
+}
