@@ -1,7 +1,7 @@
 //! The pure models. They are crates of their own, so that a rule is tested without building the drivers.
 
 pub use ponos_model::{
-    activity, backoff, call, clock, format, hash, lease, map, number, op_id, samples, stream, suspect,
+    activity, backoff, call, clock, format, hash, lease, map, number, op_id, parts, samples, stream, suspect,
     topology, why,
 };
 pub use ponos_pool_model::pool;

@@ -14,6 +14,7 @@ mod ring;
 mod ring_promises;
 mod same_answers;
 mod seeds;
+mod stream_parts;
 mod streams;
 mod timing;
 mod whole_reads;

@@ -164,6 +164,13 @@ def test_an_event_has_its_key_and_headers_and_is_published_once(db, client):
     assert stream.info().len == 1
 
 
+def test_an_event_reaches_the_part_of_its_key(db, client):
+    stream = client.stream("events", parts=4)
+    for key in ["dan", "bob", "ann", "eve"]:
+        db.rows("SELECT ponos.publish('events', 't', 'x', key => %s)", key)
+        assert stream.publish("t", b"y", key=key).seq == 2
+
+
 def test_a_delayed_event_comes_when_it_is_due(db, client):
     stream = client.stream("events")
     stream.publish("topic", b"first")

@@ -49,12 +49,8 @@ impl Scope {
     #[boxed]
     pub async fn destroy_stream(&self, name: &str) -> Result<bool> {
         let id = StreamId { scope: self.name.clone(), name: name.to_owned(), codec: String::new() };
-        self.destroy(
-            "client.destroy_stream",
-            name,
-            stream::Shared::destroy(&*self.client.inner.context.engine, id),
-        )
-        .await
+        self.destroy("client.destroy_stream", name, stream::Shared::destroy(&self.client.inner.context, id))
+            .await
     }
 
     /// As [`Ponos::destroy_pool`], in this scope.

@@ -154,16 +154,15 @@ impl Shared {
     }
 
     /// Destroys a stream without opening it; returns whether it existed.
-    pub(crate) async fn destroy(engine: &dyn Engine, id: StreamId) -> Result<bool> {
-        let link = engine.stream(id.clone(), Weak::<LocalStream>::new()).await?;
-        destroy(engine, &id, &*link).await
+    pub(crate) async fn destroy(client: &ClientContext, id: StreamId) -> Result<bool> {
+        let link = client.engine.stream(id.clone(), Weak::<LocalStream>::new()).await?;
+        destroy(client, &id, &*link).await
     }
 
     /// The same for this open one.
     pub(super) async fn end_life(&self) -> Result<bool> {
         let existed =
-            time::within(self.deadline(), "destroying", destroy(&*self.engine, &self.id, &*self.link))
-                .await?;
+            time::within(self.deadline(), "destroying", destroy(&self.client, &self.id, &*self.link)).await?;
         self.tracker.learn_end();
         Ok(existed)
     }
@@ -251,8 +250,8 @@ fn no_runtime() -> Error {
 }
 
 /// Destroys a stream, also one that cannot be read. Returns whether it existed: one that has expired did not.
-async fn destroy(engine: &dyn Engine, id: &StreamId, link: &dyn StreamEngine) -> Result<bool> {
-    let now = engine.now();
+async fn destroy(client: &ClientContext, id: &StreamId, link: &dyn StreamEngine) -> Result<bool> {
+    let now = client.engine.now();
     let tail = match link.tail().await {
         // It may be a directory, whose parts nobody would find again.
         Err(error) if error.is_outage() && !format::is_outdated(&error) => return Err(error),
@@ -261,7 +260,7 @@ async fn destroy(engine: &dyn Engine, id: &StreamId, link: &dyn StreamEngine) ->
     if let Ok(Some(tail)) = &tail
         && let Some(directory) = Directory::decode(&tail.codec)
     {
-        let existed = DirectoryLink::destroy_parts(engine, id, directory.count).await?;
+        let existed = DirectoryLink::new(client, id).destroy_parts(directory.count).await?;
         link.destroy().await.map_err(|error| error.with_maybe_applied(true))?;
         return Ok(existed);
     }

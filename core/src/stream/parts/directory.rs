@@ -6,15 +6,14 @@ use std::time::Duration;
 
 use futures_util::future::{TryFutureExt, try_join_all};
 use ponos_base::time;
-use ponos_engine::Engine;
-use ponos_engine::stream::StreamId;
+use ponos_engine::stream::{StreamEngine, StreamId};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_model::format;
 use ponos_model::parts::{self, Part};
 use ponos_model::policy::{Policy, Ttl};
 use ponos_model::stream::directory::Directory;
-use ponos_model::stream::settings::{Settings, Start};
+use ponos_model::stream::log::{KEEP_ALL, Publish};
 use ponos_store::object::{Kind, Object};
 
 use crate::handle::ClientContext;
@@ -23,9 +22,6 @@ use crate::stream::local::LocalStream;
 
 /// How long a call waits for a shard that it can do without.
 pub(super) const SHARD_PATIENCE: Duration = Duration::from_secs(1);
-
-/// The group that exists for a moment, because a join creates a stream without an event.
-const CREATING_GROUP: &str = "ponos-creating";
 
 /// The place of a directory: the user's scope and name.
 #[derive(Clone)]
@@ -91,7 +87,7 @@ impl DirectoryLink {
         let copy = self.copy();
         // It is left of an earlier stream, whose directory was lost.
         if copy.read_or_create(wanted).await? != *wanted {
-            self.client.engine.stream(copy.id.clone(), Weak::<LocalStream>::new()).await?.destroy().await?;
+            copy.remove().await?;
             copy.read_or_create(wanted).await?;
         }
         Ok(())
@@ -115,9 +111,14 @@ impl DirectoryLink {
         }
     }
 
+    async fn remove(&self) -> Result<bool> {
+        self.client.engine.stream(self.id.clone(), Weak::<LocalStream>::new()).await?.destroy().await
+    }
+
     async fn create(&self, wanted: &Directory) -> Result<()> {
         let engine = &*self.client.engine;
-        create_empty(engine, StreamId { codec: wanted.encode(), ..self.id.clone() }).await?;
+        let id = StreamId { codec: wanted.encode(), ..self.id.clone() };
+        create_empty(&*engine.stream(id, Weak::<LocalStream>::new()).await?).await?;
         // A handle without parts may have declared a time to live. The change also wakes its readers, which then get their error.
         let for_ever = Policy { ttl: Some(Ttl::Unlimited), ..Policy::default() };
         engine
@@ -141,27 +142,24 @@ impl DirectoryLink {
 
     /// Destroys the parts and the copy; returns whether a part existed. The directory has to go last, so that the call can be repeated.
     #[boxed]
-    pub(in crate::stream) async fn destroy_parts(
-        engine: &dyn Engine,
-        id: &StreamId,
-        count: usize,
-    ) -> Result<bool> {
+    pub(in crate::stream) async fn destroy_parts(&self, count: usize) -> Result<bool> {
+        // It ends before the caller's time does, so that the error names the part.
+        let deadline = time::after(self.client.timeout * 3 / 4);
         let destroy = |part: Part| {
-            let id = StreamId { scope: part.scope(&id.scope), ..id.clone() };
-            Shared::destroy(engine, id).map_err(move |error| part.explain(error).with_maybe_applied(true))
+            let id = StreamId { scope: part.scope(&self.id.scope), ..self.id.clone() };
+            time::within(deadline, "destroying", Shared::destroy(&self.client, id))
+                .map_err(move |error| part.explain(error))
         };
-        let existed = try_join_all(Part::all(count).map(destroy)).await?;
-        let copy = StreamId { scope: parts::copy_scope(&id.scope), ..id.clone() };
-        let removal = async { engine.stream(copy, Weak::<LocalStream>::new()).await?.destroy().await };
-        removal.await.map_err(|error| error.with_maybe_applied(true))?;
+        let partly = |error: Error| error.with_maybe_applied(true);
+        let existed = try_join_all(Part::all(count).map(destroy)).await.map_err(partly)?;
+        self.copy().remove().await.map_err(partly)?;
         Ok(existed.contains(&true))
     }
 }
 
-/// Creates a stream without events. The engine refuses that if it exists with another codec.
-#[boxed]
-pub(super) async fn create_empty(engine: &dyn Engine, id: StreamId) -> Result<()> {
-    let link = engine.stream(id, Weak::<LocalStream>::new()).await?;
-    link.join(CREATING_GROUP.to_owned(), Settings::default(), Start::End).await?;
-    link.delete_group(CREATING_GROUP.to_owned()).await.map(drop)
+/// Creates a stream without events, unless it exists. The engine refuses that if it exists with another codec.
+pub(super) async fn create_empty(link: &dyn StreamEngine) -> Result<()> {
+    // The script for publishes without a condition needs at least one event.
+    let nothing = Publish { expect_last: Some(0), ..Publish::default() };
+    link.publish(&nothing, KEEP_ALL).await.map(drop)
 }

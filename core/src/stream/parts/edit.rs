@@ -82,7 +82,7 @@ impl Parted {
         self.read_all(|part| part.shared.ask()).await?;
         self.set.verify().await?;
         let link = &self.set.link;
-        let destroying = Shared::destroy(&*link.client.engine, link.id.clone());
+        let destroying = Shared::destroy(&link.client, link.id.clone());
         let existed = time::within(time::after(link.client.timeout), "destroying", destroying).await?;
         self.set.iter().for_each(|part| part.tracker.learn_end());
         Ok(existed)

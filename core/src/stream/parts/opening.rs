@@ -96,7 +96,8 @@ impl Stream {
             }
         }
         parted.set.confirm_existing_parts();
-        if policy.ttl_ms().is_some() {
+        let has_absent_part = parted.set.iter().any(|part| part.tracker.reading().generation == 0);
+        if !policy.is_empty() && has_absent_part && !outcomes.contains(&None) {
             unless_missing(parted.begin_together().await)?;
         }
         Ok(Self { shared })

@@ -13,7 +13,7 @@ use ponos_model::stream::directory::routing_name;
 
 use super::directory::{SHARD_PATIENCE, create_empty};
 use super::{Parted, refusal};
-use crate::stream::{Message, PublishOptions, Published, Stream};
+use crate::stream::{Message, PublishOptions, Published, Shared, Stream};
 
 impl Parted {
     #[boxed]
@@ -121,11 +121,17 @@ impl Parted {
         self.set.check_current().map_err(|error| error.with_maybe_applied(true))
     }
 
-    /// Creates the other parts if one with a time to live exists, because that counts from the creation of each.
+    /// Creates the other parts if one with settings exists. A time to live counts from the creation of each part, and
+    /// the settings of one that does not exist are not kept for ever.
     #[boxed]
     pub(super) async fn begin_together(&self) -> Result<()> {
-        if self.set.iter().any(|part| part.tracker.reading().record.deadline > Some(part.engine.now())) {
+        let has_settings = |part: &Shared| {
+            let record = part.tracker.reading().record;
+            !record.policy.is_empty() && !record.is_due(part.engine.now())
+        };
+        if self.set.iter().any(has_settings) {
             self.change_all(create_if_absent).await?;
+            self.set.confirm_existing_parts();
         }
         Ok(())
     }
@@ -154,8 +160,7 @@ async fn create_if_absent(part: &Stream) -> Result<()> {
     if shared.ask().await?.is_some() {
         return Ok(());
     }
-    time::within(shared.deadline(), "creating a part", create_empty(&*shared.engine, shared.id.clone()))
-        .await?;
+    time::within(shared.deadline(), "creating a part", create_empty(&*shared.link)).await?;
     if let Some(tail) = shared.ask().await? {
         shared.after_write(tail.last.generation, shared.deadline()).await;
     }
