@@ -86,7 +86,9 @@ impl Stream {
     pub(crate) async fn with_parts(shared: Arc<Handle<Shared>>, policy: Policy) -> Result<Self> {
         check_policy(policy)?;
         let set = shared.parts.clone().expect("it was opened by its directory");
-        let policy = set.directory.divide(policy);
+        let share = |limit| set.directory.share(limit);
+        let policy =
+            Policy { max_len: policy.max_len.map(share), max_bytes: policy.max_bytes.map(share), ..policy };
         let streams = set.new_handles().ok_or_else(|| shared.closed())?;
         let parted = shared.own.parted.get_or_init(|| Parted { set, streams });
         let outcomes = reachable(parted.each(|part| prepare(part, policy)).await)?;

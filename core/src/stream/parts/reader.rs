@@ -111,7 +111,7 @@ impl Slot {
                     Poll::Pending => break,
                     Poll::Ready(Ok(Ok(reader))) => *self = Self::Idle(Box::new(reader)),
                     Poll::Ready(Ok(Err(error))) if error.kind() != ErrorKind::Closed => {
-                        *self = Self::Failed(error)
+                        *self = Self::Failed(error);
                     }
                     Poll::Ready(_) => *self = Self::Ended,
                 },

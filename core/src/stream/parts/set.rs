@@ -197,7 +197,7 @@ impl PartSet {
                 Ok(()) => {}
                 Err(error) if error.passes() => part.anchor.note_dead_letter(&name),
                 Err(error) => {
-                    tracing::warn!(%error, "dead letters cannot be read by the name of their stream")
+                    tracing::warn!(%error, "dead letters cannot be read by the name of their stream");
                 }
             }
         }

@@ -7,7 +7,6 @@ use std::fmt;
 
 use crate::error::Error;
 use crate::format;
-use crate::policy::Policy;
 
 /// Follows the number in the name. Earlier releases show the whole name in their error, so it says what to do.
 const MARKER: &str = " parts, which need a new handle of ponos 0.4.0 or later, with the codec ";
@@ -61,13 +60,6 @@ impl Directory {
     #[must_use]
     pub const fn share(&self, limit: u64) -> u64 {
         limit.div_ceil(self.count as u64)
-    }
-
-    /// The settings of each part, for those of the whole stream.
-    #[must_use]
-    pub fn divide(&self, policy: Policy) -> Policy {
-        let share = |limit| self.share(limit);
-        Policy { max_len: policy.max_len.map(share), max_bytes: policy.max_bytes.map(share), ..policy }
     }
 }
 
