@@ -15,6 +15,7 @@ mod ring;
 mod ring_promises;
 mod same_answers;
 mod seeds;
+mod stream_parts;
 mod streams;
 mod timing;
 mod whole_reads;

@@ -64,6 +64,8 @@ pub struct MapOptions {
     /// How many events may wait for a slow watcher. After that, waiting events of the same key are merged.
     /// Default: 4,096.
     pub watch_queue: Option<usize>,
+    /// The scope of the map. Maps and streams of one scope can be changed together in one atomic step.
+    pub scope: Needed<String>,
     /// The time to live of the whole map, from its creation on. After it, the map is destroyed with all its keys. Default: the stored one, or none.
     pub ttl: Option<Duration>,
     /// A time to live of the whole map that each write renews. Default: the stored one, or none.
@@ -72,8 +74,6 @@ pub struct MapOptions {
     /// Removes the time to live of the whole map.
     #[cfg_attr(apigen, go_option = "Expiry")]
     pub persist: bool,
-    /// The scope of the map. Maps and streams of one scope can be changed together in one atomic step.
-    pub scope: Needed<String>,
 }
 
 /// When and for how long a key is set. Only one condition can be given.

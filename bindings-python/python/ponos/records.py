@@ -386,7 +386,9 @@ class GroupDetails(Data):
     paused: bool
     """Whether it is paused."""
     position: str
-    """Up to which event it has settled all."""
+    """Up to which event it has settled all. With parts, its number counts over all of them, and it is not the id of
+    an event.
+    """
     causes: list[Why] = field(default_factory=list)
     """Each cause for which its events wait, with their number; the first to remove comes first."""
     oldest: float = 0.0
@@ -1076,7 +1078,7 @@ class SeekPreview(Data):
     """Whether these numbers are exact. With topics, or with order by key, they are upper bounds."""
     position: str
     """The place that they are for. Seek behind it, so that events which are published meanwhile do not move that
-    place.
+    place. With parts it is only a count, which a seek refuses.
     """
 
 
@@ -1213,9 +1215,13 @@ class StreamInfo(Data):
     bytes: int
     """How many bytes they take."""
     first: str | None
-    """The first event that it still contains."""
+    """The first event that it still contains. With parts, its number counts over all of them, and it is not the id
+    of an event.
+    """
     last: str | None
-    """The last event that was published."""
+    """The last event that was published. With parts, its number counts over all of them, and it is not the id of an
+    event.
+    """
     groups: list[GroupInfo]
     """Its groups, by name."""
     max_len: int = 0
@@ -1234,6 +1240,8 @@ class StreamInfo(Data):
     """Its time to live, if each publish renews it. In seconds."""
     expires: float | None = None
     """When its time to live ends."""
+    parts: int = 0
+    """The number of its parts."""
 
     @classmethod
     def _of(cls, found: Any) -> StreamInfo:
@@ -1250,6 +1258,7 @@ class StreamInfo(Data):
             None if found[9] is None else found[9] / 1e6,
             None if found[10] is None else found[10] / 1e6,
             found[11],
+            found[12],
         )
 
 

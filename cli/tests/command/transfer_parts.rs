@@ -253,3 +253,35 @@ async fn the_command_divides_a_pool_once_its_tasks_allow_it() -> Result<()> {
     assert_eq!(all["tasks"], 1 + 2 + 1);
     Ok(())
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stream_keeps_its_parts_and_its_group() -> Result<()> {
+    const EVENTS: u64 = 3;
+    let site = Site::start().await;
+    let memory = Ponos::open("memory://stream-parts").await?;
+    let mut source = site.client.scope("shop");
+    source.pool("mails").await?;
+    let orders = source.stream_with("orders", ponos::StreamOptions::default().parts(8)).await?;
+    // Its parts are empty, and no other object has their scopes.
+    source.stream_with("unused", ponos::StreamOptions::default().parts(3)).await?;
+    orders.sink("billing").await?.close().await?;
+    for key in 0..EVENTS {
+        orders
+            .publish_with("paid", "", ponos::stream::PublishOptions::default().key(&key.to_string()))
+            .await?;
+    }
+    for (target, parts) in [(memory.scope("a"), 8), (site.client.scope("b"), 2)] {
+        let mut file = Vec::new();
+        let exported = source.export(&mut file).await?;
+        assert_eq!((exported.objects.len(), exported.events), (3, EVENTS));
+        let imported = target.import(&mut &file[..], with_parts(Some(parts))).await?;
+        assert_eq!((imported.objects.len(), imported.events), (3, EVENTS));
+        source = target;
+    }
+    let orders = source.stream_with("orders", ponos::StreamOptions::default().parts(8)).await?;
+    let sink = orders.sink("billing").await?;
+    for _ in 0..EVENTS {
+        soon("an event", sink.next()).await.unwrap()?.event().unwrap().ack().await?;
+    }
+    Ok(())
+}

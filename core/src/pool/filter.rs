@@ -8,8 +8,8 @@ use ponos_pool_model::pool::records::{State, Task};
 use ponos_pool_model::pool::task::{Options, is_shadow};
 
 use super::info::{TaskState, reason};
-use super::parts::Role;
 use super::shared::Shared;
+use super::shared::role::Role;
 
 /// How many payloads one call reads, and about how many bytes.
 const VALUES: usize = 125;

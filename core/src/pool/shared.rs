@@ -1,5 +1,7 @@
 //! What all handles of one pool in one client share, and how they send commands.
 
+pub(super) mod role;
+
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -18,10 +20,10 @@ use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{NEVER, keys};
 use smol_str::SmolStr;
 
+use self::role::Role;
 use super::meters::PoolMeters;
 use super::options::PoolOptions;
 use super::parents::Parents;
-use super::parts::Role;
 use super::waiters::Waiters;
 use super::whose::Whose;
 use crate::handle::{ClientContext, Handle, SharedState};

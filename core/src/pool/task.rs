@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use ponos_base::rt::Pass;
 use ponos_base::time;
 use ponos_engine::pool::Topic;
 use ponos_macros::boxed;
@@ -16,8 +17,8 @@ use ponos_pool_model::pool::task::{Options, Outcome, is_id};
 use ponos_pool_model::pool::wire::Wire;
 
 use super::Pool;
+use super::location::Location;
 use super::options::TaskOptions;
-use super::parts::Location;
 use super::patience::Patience;
 use super::shared::Shared;
 use crate::handle::Handle;
@@ -99,6 +100,13 @@ impl Task {
     #[must_use]
     pub fn id(&self) -> String {
         self.id.to_string()
+    }
+
+    /// Lets a call in, and finds the part of the task.
+    pub(super) async fn enter(&self) -> Result<Pass> {
+        let pass = self.shared.enter()?;
+        self.shared.find(&self.id).await?;
+        Ok(pass)
     }
 
     pub(super) fn at(&self, operation: &'static str) -> impl FnOnce(Error) -> Error + '_ {

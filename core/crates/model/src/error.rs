@@ -126,7 +126,7 @@ impl Error {
         self.0.is_of_part
     }
 
-    pub(crate) fn of_part(mut self, part: crate::parts::Part) -> Self {
+    pub(crate) fn of_part(mut self, part: impl fmt::Display) -> Self {
         if !std::mem::replace(&mut self.0.is_of_part, true) {
             self.0.message = format!("{part} is missing: {}", self.message());
         }

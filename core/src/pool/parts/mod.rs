@@ -3,78 +3,24 @@
 //! A public call first asks [`Pool::parts`]. One that forgot to would reach the directory, which refuses every command.
 
 mod grants;
-mod location;
 mod opening;
 mod overview;
 mod routing;
 mod search;
-mod spreader;
 
-pub(super) use location::Location;
 pub(crate) use opening::{destroy, open};
 
 use std::ops::Range;
-use std::sync::{Arc, Weak};
-use std::time::Duration;
+use std::sync::Arc;
 
 use futures_util::future::{join_all, try_join_all};
-use ponos_engine::pool::PoolEngine;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
-use ponos_model::parts::Part;
-use ponos_pool_model::pool::WorkerId;
 use ponos_pool_model::pool::command::Command;
-use ponos_pool_model::pool::parts::Directory;
 
-use self::spreader::Spreader;
 use super::Pool;
-use super::shared::{Shared, after};
-
-/// After this time without an answer from one part, work that can do without it goes on.
-pub(super) const SLOW_PART: Duration = Duration::from_millis(250);
-
-/// The ids that a worker has in the parts differ only in these bits, which count its memberships.
-pub(super) const MEMBERSHIP_BITS: WorkerId = 0xffff;
-
-/// The parts of a pool that a client has open.
-pub(super) struct Parts {
-    pub(super) directory: Directory,
-    members: Vec<Arc<Shared>>,
-    /// Of the directory, and of its copy.
-    links: [Arc<dyn PoolEngine>; 2],
-    spreader: Spreader,
-    /// Callers that find a queue full would otherwise refuse each other's writes.
-    making_room: Arc<tokio::sync::Mutex<()>>,
-}
-
-/// The place of an open pool among others.
-pub(super) enum Role {
-    Single,
-    Whole(Arc<Parts>),
-    Part(Part, Weak<Parts>),
-}
-
-impl Role {
-    /// The index of a part, and all parts.
-    pub(super) fn as_part(&self) -> Option<(usize, Arc<Parts>)> {
-        let Self::Part(part, parts) = self else { return None };
-        Some((part.index, parts.upgrade()?))
-    }
-
-    /// Names a part in its outage, and keeps tasks away from it that can go anywhere.
-    pub(super) fn note_failure(&self, error: Error) -> Error {
-        let Self::Part(part, parts) = self else { return error };
-        if let Some(parts) = parts.upgrade().filter(|_| error.is_outage()) {
-            parts.spreader.avoid(part.index);
-        }
-        part.explain(error)
-    }
-
-    /// The id of a worker as users see it: the same in all parts.
-    pub(super) const fn public_id(&self, worker: WorkerId) -> WorkerId {
-        if matches!(self, Self::Single) { worker } else { worker & !MEMBERSHIP_BITS }
-    }
-}
+use super::shared::after;
+use super::shared::role::{Parts, Role, SLOW_PART};
 
 /// A handle of a pool that has parts.
 #[derive(Clone, Copy)]

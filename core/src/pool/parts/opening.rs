@@ -15,9 +15,9 @@ use ponos_pool_model::pool::keys;
 use ponos_pool_model::pool::parts::Directory;
 use ponos_pool_model::pool::wire::Wire;
 
-use super::spreader::Spreader;
 use super::{Parts, Role, SLOW_PART};
 use crate::handle::{ClientContext, Handle};
+use crate::pool::spreader::Spreader;
 use crate::pool::waiters::Waiters;
 use crate::pool::{Pool, PoolOptions, Shared};
 

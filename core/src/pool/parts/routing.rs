@@ -5,6 +5,7 @@
 use std::borrow::Cow;
 
 use futures_util::future::try_join_all;
+use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::keys;
@@ -13,9 +14,9 @@ use ponos_pool_model::pool::records::Spec;
 use ponos_pool_model::pool::task::split_id;
 use smol_str::SmolStr;
 
-use super::Whole;
-use super::location::first_found;
+use super::{Parts, SLOW_PART, Whole};
 use crate::pool::enqueue::explain_refusal;
+use crate::pool::location::{Location, first_found};
 use crate::pool::options::check_name;
 use crate::pool::reads::of_several_tenants;
 use crate::pool::task::gone;
@@ -76,7 +77,26 @@ impl Shared {
     }
 }
 
+impl Parts {
+    /// The part for the next tasks without a home.
+    async fn any_part(&self, tasks: usize) -> usize {
+        if let Some(index) = self.spreader.take_due_probe()
+            && time::within(time::after(SLOW_PART), "the answer", self.members[index].header()).await.is_ok()
+        {
+            self.spreader.readmit(index);
+        }
+        self.spreader.next(tasks, self.members.len())
+    }
+}
+
 impl Whole<'_> {
+    pub(in crate::pool) fn location(self, id: &str) -> Location {
+        match self.parts.directory.part_of_id(id) {
+            (index, true) => Location::known(self.part(index).shared),
+            (index, false) => Location::guessed(self.part(index).shared, self.pool.shared.clone()),
+        }
+    }
+
     /// The part of this tenant's key.
     pub(in crate::pool) fn part_of_key(self, key: &str) -> Pool {
         self.part(self.parts.directory.part_of_name(&self.pool.tenant, key))

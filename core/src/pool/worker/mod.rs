@@ -6,7 +6,6 @@ mod chores;
 mod compensation;
 mod crash_state;
 mod crashes;
-mod crew;
 mod dead_letters;
 mod decline;
 mod departure;
@@ -39,7 +38,6 @@ mod run;
 mod runner;
 mod scheduler;
 mod session;
-mod sharing;
 mod step_retries;
 mod suspension;
 mod waits;
@@ -65,8 +63,8 @@ use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::records::Served;
 use ponos_pool_model::pool::task::Options;
 
-use self::crew::Crew;
 use self::runner::Runner;
+use self::runner::crew::Crew;
 use super::Pool;
 use super::options::{KindOptions, WorkOptions, check_name};
 

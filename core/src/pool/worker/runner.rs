@@ -3,6 +3,9 @@
 //! Two loops share the state: [`scheduler`](super::scheduler) claims and ends tasks, [`membership`](super::membership) keeps the
 //! lease. Each claimed task has a [`Run`]. What a worker holds of waiting tasks is bounded.
 
+pub(super) mod crew;
+mod sharing;
+
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock, Weak};
@@ -24,13 +27,13 @@ use ponos_pool_model::pool::{NEVER, TaskId};
 use smol_str::SmolStr;
 use tokio::sync::{Notify, watch};
 
+use self::crew::{Crew, UNFETCHED};
+use self::sharing::Share;
 use super::Handlers;
-use super::crew::{Crew, UNFETCHED};
 use super::journal_cache::JournalCache;
 use super::observations::Observations;
 use super::run::{Run, SharedRun};
 use super::session::Session;
-use super::sharing::Share;
 use crate::pool::Pool;
 use crate::pool::meters::KindMeters;
 use crate::pool::options::WorkOptions;

@@ -5,16 +5,9 @@ use std::sync::Arc;
 
 use ponos_model::call::{CancelLevel, Interrupt, Terms};
 
-use super::runtime::{Runtime, State};
+use super::runtime::{KnownLease, Runtime, State};
 use super::{Permit, Work};
 use crate::lease::Lease;
-
-/// A lease, with its term at the last look.
-#[derive(Debug)]
-pub(super) struct KnownLease {
-    lease: Arc<Lease>,
-    term: Option<u64>,
-}
 
 impl<W: Work> State<W> {
     /// Fences the calls of a lease whose term has ended. Returns its current term.

@@ -9,7 +9,6 @@ use parking_lot::Mutex;
 use ponos_model::call::{CallId, Calls, CancelLevel, Now, Stage, Status, StopReason};
 use tokio::sync::{Notify, watch};
 
-use super::leases::KnownLease;
 use super::{End, TARGET, Work};
 use crate::lease::Lease;
 use crate::time::{self, Instant};
@@ -63,7 +62,7 @@ pub struct Entry<W> {
     told: Option<CancelLevel>,
     pub(super) began: Duration,
     pub(super) end: Option<End>,
-    /// The position of its [further lease](super::leases), if it has one.
+    /// The position of its further lease, if it has one.
     pub(super) lease: Option<usize>,
 }
 
@@ -75,6 +74,13 @@ impl<W: Work> Entry<W> {
     pub(super) const fn new(work: Option<W>, status: Option<watch::Sender<Status>>) -> Self {
         Self { work, status, number: None, told: None, began: Duration::ZERO, end: None, lease: None }
     }
+}
+
+/// A further lease, with its term at the last look: see `leases.rs`.
+#[derive(Debug)]
+pub(super) struct KnownLease {
+    pub(super) lease: Arc<Lease>,
+    pub(super) term: Option<u64>,
 }
 
 #[derive(Debug)]

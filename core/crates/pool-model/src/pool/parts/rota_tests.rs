@@ -1,3 +1,5 @@
+//! Shares, batches and reservations of a rota.
+
 use super::rota::Rota;
 
 const TASKS_PER_SYNC: usize = 24;

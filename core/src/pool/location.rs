@@ -5,19 +5,18 @@ use std::sync::{Arc, OnceLock};
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
-use ponos_base::rt::Pass;
 use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_pool_model::pool::{TaskId, keys};
 
-use super::{SLOW_PART, Whole};
+use super::shared::Shared;
+use super::shared::role::SLOW_PART;
 use crate::handle::Handle;
-use crate::pool::{Shared, Task};
 
-/// The pool or part that has a task. Until [`Task::enter`] has found the task, it is the likeliest part.
+/// The pool or part that has a task. Until [`Location::find`] has found the task, it is the likeliest part.
 #[derive(Clone, Debug)]
-pub(in crate::pool) struct Location {
+pub(super) struct Location {
     likeliest: Arc<Handle<Shared>>,
     /// Absent if the task can be nowhere else.
     search: Option<Arc<Search>>,
@@ -30,8 +29,21 @@ struct Search {
 }
 
 impl Location {
-    pub(in crate::pool) const fn known(pool: Arc<Handle<Shared>>) -> Self {
+    pub(super) const fn known(pool: Arc<Handle<Shared>>) -> Self {
         Self { likeliest: pool, search: None }
+    }
+
+    pub(super) fn guessed(likeliest: Arc<Handle<Shared>>, whole: Arc<Handle<Shared>>) -> Self {
+        Self { likeliest, search: Some(Arc::new(Search { whole, found: OnceLock::new() })) }
+    }
+
+    pub(super) async fn find(&self, id: &TaskId) -> Result<()> {
+        if let Some(search) = self.search.as_ref().filter(|search| search.found.get().is_none())
+            && let Some(part) = search.run(&self.likeliest, id).await?
+        {
+            search.found.get_or_init(|| part);
+        }
+        Ok(())
     }
 }
 
@@ -40,28 +52,6 @@ impl Deref for Location {
 
     fn deref(&self) -> &Self::Target {
         self.search.as_ref().and_then(|search| search.found.get()).unwrap_or(&self.likeliest)
-    }
-}
-
-impl Whole<'_> {
-    pub(in crate::pool) fn location(self, id: &str) -> Location {
-        let (index, is_certain) = self.parts.directory.part_of_id(id);
-        let search = (!is_certain)
-            .then(|| Arc::new(Search { whole: self.pool.shared.clone(), found: OnceLock::new() }));
-        Location { likeliest: self.part(index).shared, search }
-    }
-}
-
-impl Task {
-    /// Lets a call in, and finds the part of the task.
-    pub(in crate::pool) async fn enter(&self) -> Result<Pass> {
-        let pass = self.shared.enter()?;
-        if let Some(search) = self.shared.search.as_ref().filter(|search| search.found.get().is_none())
-            && let Some(part) = search.run(&self.shared, &self.id).await?
-        {
-            search.found.get_or_init(|| part);
-        }
-        Ok(pass)
     }
 }
 

@@ -6,8 +6,6 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use ponos_base::time::{self, Instant};
 
-use super::{Parts, SLOW_PART};
-
 /// This many tasks in a row go to one part, so that concurrent callers still share their calls.
 const TASKS_PER_RUN: usize = 64;
 
@@ -34,14 +32,18 @@ impl Spreader {
         self.0.lock().avoided.insert(index, time::awake() + PROBE_PAUSE);
     }
 
-    fn take_due_probe(&self) -> Option<usize> {
+    pub(super) fn readmit(&self, index: usize) {
+        self.0.lock().avoided.remove(&index);
+    }
+
+    pub(super) fn take_due_probe(&self) -> Option<usize> {
         let mut state = self.0.lock();
         let (index, due) = state.avoided.iter_mut().find(|(_, due)| **due <= time::awake())?;
         *due = time::awake() + PROBE_PAUSE;
         Some(*index)
     }
 
-    fn next(&self, tasks: usize, parts: usize) -> usize {
+    pub(super) fn next(&self, tasks: usize, parts: usize) -> usize {
         let state = &mut *self.0.lock();
         if state.tasks_left == 0 || state.avoided.contains_key(&state.current) {
             let mut later = (1..=parts).map(|distance| (state.current + distance) % parts);
@@ -51,17 +53,5 @@ impl Spreader {
         }
         state.tasks_left = state.tasks_left.saturating_sub(tasks);
         state.current
-    }
-}
-
-impl Parts {
-    /// The part for the next tasks without a home.
-    pub(super) async fn any_part(&self, tasks: usize) -> usize {
-        if let Some(index) = self.spreader.take_due_probe()
-            && time::within(time::after(SLOW_PART), "the answer", self.members[index].header()).await.is_ok()
-        {
-            self.spreader.0.lock().avoided.remove(&index);
-        }
-        self.spreader.next(tasks, self.members.len())
     }
 }

@@ -12,28 +12,28 @@ use ponos_macros::boxed;
 use ponos_model::error::Result;
 use tokio::sync::{Semaphore, watch};
 
-use super::run::SharedRun;
-use super::runner::{Rounds, Runner, WAITING_HANDLERS_BYTES};
 use super::sharing::Sharing;
-use super::{Handlers, Worker};
+use super::{Rounds, Runner, WAITING_HANDLERS_BYTES};
+use crate::pool::worker::run::SharedRun;
+use crate::pool::worker::{Handlers, Worker};
 use crate::pool::{Pool, WorkOptions};
 
 /// How long a task may wait for a language that is busy, before it goes back to the queue for another worker.
-pub(super) const UNFETCHED: Duration = Duration::from_millis(100);
+pub(in crate::pool::worker) const UNFETCHED: Duration = Duration::from_millis(100);
 
-pub(super) struct Crew {
+pub(in crate::pool::worker) struct Crew {
     /// The whole pool.
-    pub(super) pool: Pool,
-    pub(super) runtime: Arc<Runtime<SharedRun>>,
-    pub(super) tasks: Arc<Tasks>,
-    pub(super) runners: OnceLock<Vec<Weak<Runner>>>,
+    pub(in crate::pool::worker) pool: Pool,
+    pub(in crate::pool::worker) runtime: Arc<Runtime<SharedRun>>,
+    pub(in crate::pool::worker) tasks: Arc<Tasks>,
+    pub(in crate::pool::worker) runners: OnceLock<Vec<Weak<Runner>>>,
     /// Absent if the pool has no parts.
-    pub(super) sharing: Option<Sharing>,
+    pub(in crate::pool::worker) sharing: Option<Sharing>,
     /// The free memory for handlers that wait without a place, in bytes.
-    pub(super) waiting_handlers: Semaphore,
+    pub(in crate::pool::worker) waiting_handlers: Semaphore,
     /// The handlers that want their places back.
-    pub(super) line_for_places: tokio::sync::Mutex<()>,
-    pub(super) rounds: watch::Sender<Rounds>,
+    pub(in crate::pool::worker) line_for_places: tokio::sync::Mutex<()>,
+    pub(in crate::pool::worker) rounds: watch::Sender<Rounds>,
     living_runners: Mutex<usize>,
     ended: watch::Sender<bool>,
 }
@@ -41,7 +41,7 @@ pub(super) struct Crew {
 impl Crew {
     /// Joins the pool and begins to work.
     #[boxed]
-    pub(super) async fn begin(
+    pub(in crate::pool::worker) async fn begin(
         pool: &Pool,
         handlers: Handlers,
         options: WorkOptions,
@@ -87,11 +87,11 @@ impl Crew {
         Ok(worker)
     }
 
-    pub(super) fn runner(&self, index: usize) -> Option<Arc<Runner>> {
+    pub(in crate::pool::worker) fn runner(&self, index: usize) -> Option<Arc<Runner>> {
         self.runners.get()?.get(index)?.upgrade()
     }
 
-    pub(super) fn size(&self) -> usize {
+    pub(in crate::pool::worker) fn size(&self) -> usize {
         self.runners.get().map_or(1, Vec::len)
     }
 
@@ -111,7 +111,7 @@ impl Crew {
     }
 
     /// The worker ends with its last runner.
-    pub(super) fn note_end_of_runner(&self) {
+    pub(in crate::pool::worker) fn note_end_of_runner(&self) {
         let mut living = self.living_runners.lock();
         *living -= 1;
         if *living == 0 {
@@ -120,7 +120,7 @@ impl Crew {
         }
     }
 
-    pub(super) async fn ended(&self) {
+    pub(in crate::pool::worker) async fn ended(&self) {
         set(&mut self.ended.subscribe()).await;
     }
 }

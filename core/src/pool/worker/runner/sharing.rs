@@ -12,14 +12,14 @@ use ponos_pool_model::pool::WorkerId;
 use ponos_pool_model::pool::keys::Key;
 use ponos_pool_model::pool::parts::rota::Rota;
 
-use super::runner::{Runner, State};
-use crate::pool::parts::{MEMBERSHIP_BITS, SLOW_PART};
+use super::{Runner, State};
+use crate::pool::shared::role::{MEMBERSHIP_BITS, SLOW_PART};
 
 /// A part with a backlog is weighed again after this time. The pause doubles while the backlog lasts.
 const FIRST_WEIGHING_PAUSE: Duration = Duration::from_millis(500);
 const LONGEST_WEIGHING_PAUSE: Duration = Duration::from_secs(8);
 
-pub(super) struct Sharing {
+pub(in crate::pool::worker) struct Sharing {
     rota: Mutex<Rota>,
     began: Instant,
     public_id: WorkerId,
@@ -27,7 +27,7 @@ pub(super) struct Sharing {
 
 /// The state of one runner.
 #[derive(Default)]
-pub(super) struct Share {
+pub(in crate::pool::worker) struct Share {
     weighed_at: Option<Instant>,
     weighing_pause: Duration,
     /// The limits that it has to balance next; absent while it balances none.
@@ -35,7 +35,7 @@ pub(super) struct Share {
 }
 
 impl Sharing {
-    pub(super) fn new(parts: usize, concurrency: usize, tasks_per_sync: usize) -> Self {
+    pub(in crate::pool::worker) fn new(parts: usize, concurrency: usize, tasks_per_sync: usize) -> Self {
         Self {
             rota: Mutex::new(Rota::new(parts, concurrency, tasks_per_sync)),
             began: time::awake(),
@@ -44,7 +44,7 @@ impl Sharing {
     }
 
     /// The id of a runner's membership after the one with the id `last`, which is 0 at first.
-    pub(super) const fn next_id(&self, last: WorkerId) -> WorkerId {
+    pub(in crate::pool::worker) const fn next_id(&self, last: WorkerId) -> WorkerId {
         if last == 0 { self.public_id } else { self.public_id | (last.wrapping_add(1) & MEMBERSHIP_BITS) }
     }
 
@@ -59,7 +59,7 @@ impl Runner {
     }
 
     /// The number of tasks that it can start now.
-    pub(super) fn room(&self, state: &State) -> usize {
+    pub(in crate::pool::worker) fn room(&self, state: &State) -> usize {
         match &self.crew.sharing {
             _ if !self.takes_work(state) => 0,
             None => self.free_room(),
@@ -68,13 +68,13 @@ impl Runner {
     }
 
     /// The room for its next sync. No other runner gets it until this one looks at the rota again.
-    pub(super) fn reserve_room(&self, state: &State) -> usize {
+    pub(in crate::pool::worker) fn reserve_room(&self, state: &State) -> usize {
         let Some(sharing) = &self.crew.sharing else { return self.room(state) };
         sharing.rota.lock().reserve(self.index, self.free_room(), sharing.now())
     }
 
     /// To be called between two calls to the engine. Returns whether it is its turn to claim.
-    pub(super) fn has_turn(&self, state: &State) -> bool {
+    pub(in crate::pool::worker) fn has_turn(&self, state: &State) -> bool {
         let Some(sharing) = &self.crew.sharing else { return false };
         let mut rota = sharing.rota.lock();
         rota.release(self.index, !self.takes_work(state) || state.session.number != state.session.confirmed);
@@ -82,7 +82,7 @@ impl Runner {
     }
 
     /// Wakes the runners whose turn it is.
-    pub(super) fn pass_room_on(&self) {
+    pub(in crate::pool::worker) fn pass_room_on(&self) {
         let Some(sharing) = &self.crew.sharing else { return };
         let rota = sharing.rota.lock();
         for runner in rota.called(self.free_room(), sharing.now()).filter_map(|index| self.crew.runner(index))
@@ -92,14 +92,17 @@ impl Runner {
     }
 
     /// Its scheduler may hang in a call, while its handlers free room that the others can use.
-    pub(super) fn pass_room_on_if_absent(&self) {
+    pub(in crate::pool::worker) fn pass_room_on_if_absent(&self) {
         if self.crew.sharing.as_ref().is_some_and(|sharing| sharing.rota.lock().is_absent(self.index)) {
             self.pass_room_on();
         }
     }
 
     /// Makes a call of the scheduler. If that is slow or fails, the other runners get its room and its turns.
-    pub(super) async fn without_blocking_others(&self, call: impl Future<Output = Result<()>>) -> Result<()> {
+    pub(in crate::pool::worker) async fn without_blocking_others(
+        &self,
+        call: impl Future<Output = Result<()>>,
+    ) -> Result<()> {
         let mut call = pin!(call);
         let Some(sharing) = &self.crew.sharing else { return call.await };
         let step_aside = || {
@@ -115,7 +118,12 @@ impl Runner {
     }
 
     /// Counts the tasks that it has got for `room`.
-    pub(super) fn count_starts(self: &Arc<Self>, state: &mut State, room: u32, starts: usize) {
+    pub(in crate::pool::worker) fn count_starts(
+        self: &Arc<Self>,
+        state: &mut State,
+        room: u32,
+        starts: usize,
+    ) {
         let Some(sharing) = &self.crew.sharing else { return };
         let mut rota = sharing.rota.lock();
         rota.settle(self.index, room as usize, starts, state.is_listed_idle && !state.session.last.more);
@@ -140,7 +148,7 @@ impl Runner {
     }
 
     /// Balances a limit, together with the others that are asked for meanwhile.
-    pub(super) fn balance_soon(self: &Arc<Self>, state: &mut State, limit: Key) {
+    pub(in crate::pool::worker) fn balance_soon(self: &Arc<Self>, state: &mut State, limit: Key) {
         if state.share.unbalanced.is_none() {
             self.spawn_chore(|runner| async move { runner.balance().await });
         }
