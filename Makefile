@@ -78,7 +78,7 @@ docs: ## build the manual as a site, with the reference of each language, into t
 fix: ## mend what verify can mend
 	@tools/fix.sh
 
-bench: ## measure, beside peers: [ARGS="maps|streams|pools|queues|durable|sqlite|postgres|rings|apps|calls|jvm|servers|operator|costs ROUNDS"]
+bench: ## measure, beside peers: [ARGS="maps|streams|pools|queues|durable|sqlite|postgres|rings|apps|calls|jvm|servers|shards|operator|costs ROUNDS"]
 	@tools/bench.sh $(ARGS)
 
 soak: ## run the long randomised tests: [ARGS=…]

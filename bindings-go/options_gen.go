@@ -932,7 +932,7 @@ func Inspect() Access { return option{"inspect", true} }
 // Parts: divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its shards. The key of an event
 // decides its part, and order holds within a key. Another number than the stored one is refused. Default: the stored
 // number, or 1.
-func Parts(n int) StreamOption { return option{"parts", n} }
+func Parts(n int) Access { return option{"parts", n} }
 
 // Slots: into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default: the
 // stored number, or 1,024.
@@ -940,10 +940,6 @@ func Slots(n int) PoolOption { return option{"slots", n} }
 
 // Lease: how long a worker keeps its tasks without a heartbeat. Default: the stored time, or 5 s.
 func Lease(d time.Duration) PoolOption { return option{"lease", d} }
-
-// Parts: into how many parts it is divided, so that it can use that many shards of Redis Cluster. Default: the stored
-// number, or 1.
-func Parts(n int) PoolOption { return option{"parts", n} }
 
 // SpreadTenants: a pool with parts spreads the tasks of each tenant by key, as it does with tasks that have no tenant.
 // That is for a tenant that is too large for one shard.

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "5ce1681744690f84"
+var schema = "752e592759a303d0"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string

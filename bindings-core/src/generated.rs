@@ -3505,20 +3505,20 @@ impl Options for api::MapOptions {
     const NAMES: &'static [(&'static str, Option<&'static str>)] = &[
         ("ordered", None),
         ("watch_queue", None),
+        ("scope", Some(<String as Argument>::WANTED)),
         ("ttl", None),
         ("sliding_ttl", None),
         ("persist", None),
-        ("scope", Some(<String as Argument>::WANTED)),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self {
             ordered: args.option("ordered")?,
             watch_queue: args.option("watch_queue")?,
+            scope: args.option("scope")?,
             ttl: args.option("ttl")?,
             sliding_ttl: args.option("sliding_ttl")?,
             persist: args.option("persist")?,
-            scope: args.option("scope")?,
         })
     }
 }
@@ -3965,11 +3965,11 @@ impl Options for api::StreamOptions {
         ("max_age", None),
         ("when_behind", None),
         ("inspect", None),
+        ("scope", Some(<String as Argument>::WANTED)),
         ("ttl", None),
         ("sliding_ttl", None),
         ("persist", None),
         ("parts", None),
-        ("scope", Some(<String as Argument>::WANTED)),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3979,11 +3979,11 @@ impl Options for api::StreamOptions {
             max_age: args.option("max_age")?,
             when_behind: args.option("when_behind")?,
             inspect: args.option("inspect")?,
+            scope: args.option("scope")?,
             ttl: args.option("ttl")?,
             sliding_ttl: args.option("sliding_ttl")?,
             persist: args.option("persist")?,
             parts: args.option("parts")?,
-            scope: args.option("scope")?,
         })
     }
 }

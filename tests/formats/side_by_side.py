@@ -399,7 +399,9 @@ def test_a_workflow_that_died_under_0_3_0_gets_on_dead_and_is_repaired(server):
         assert task.checkpoints() == []
 
 
-@pytest.mark.parametrize("call", ["pool('p')", "pool('p', inspect=True)", "stream('p').publish('topic', b'')"])
+@pytest.mark.parametrize(
+    "call", ["pool('p')", "pool('p', inspect=True)", "stream('p').publish('topic', b'')"]
+)
 def test_0_3_0_refuses_an_object_with_parts(server, call):
     program = f"import sys, ponos.sync; ponos.sync.open(sys.argv[1]).{call}"
     with ponos.sync.open(server.url) as client:

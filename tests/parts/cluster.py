@@ -83,7 +83,10 @@ class Cluster:
         new.do("CLUSTER", "FAILOVER", "TAKEOVER")
         self.primaries[shard], self.replicas[shard] = new, old
         for node in self.primaries:
-            until(lambda node=node: str(old.port) not in node.ask("CLUSTER", "SLOTS").split(), "the news of a promotion")
+            until(
+                lambda node=node: str(old.port) not in node.ask("CLUSTER", "SLOTS").split(),
+                "the news of a promotion",
+            )
         old.start().wait_until_synced()
         self.wait_until_agreed()
 

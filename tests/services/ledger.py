@@ -31,7 +31,9 @@ class Ledger:
 
     def run(self, language: str, url: str, *place: object) -> Process:
         """Starts a service. `place` is for the function that starts processes."""
-        process = self.start([*service(language), url, f"{language}{len(self.services)}{self.name_suffix}"], *place)
+        process = self.start(
+            [*service(language), url, f"{language}{len(self.services)}{self.name_suffix}"], *place
+        )
         self.services.append(process)
         return process
 

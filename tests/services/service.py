@@ -49,7 +49,9 @@ async def main(url: str, name: str) -> None:
         await (note(job.payload) if has_parts else job.done_with(b"", count(job.payload)))
 
     calls = {
-        "task": lambda key: pool.enqueue("count", key.encode(), tenant=key if has_parts else "", retries=100, retry_after=PAUSE),
+        "task": lambda key: pool.enqueue(
+            "count", key.encode(), tenant=key if has_parts else "", retries=100, retry_after=PAUSE
+        ),
         "event": lambda key: stream.publish("count", key.encode(), key=key),
         "write": counts.incr,
     }

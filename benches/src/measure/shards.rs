@@ -26,7 +26,7 @@ const THROTTLED_TASKS: usize = 8_000;
 
 const IDLE_WORKERS: usize = 10;
 const IDLE_TASKS: usize = 1_000;
-const IDLE_SECONDS: usize = 10;
+const IDLE_SECONDS: usize = 5;
 
 /// All layouts. The callers grow with the shards, as the load of an application that needs them does.
 ///
@@ -35,10 +35,10 @@ const IDLE_SECONDS: usize = 10;
 pub async fn all() -> Result<Vec<Sample>> {
     let skewed = Application { is_skewed: true, ..LARGE_APPLICATION };
     let mut samples = Vec::new();
-    for (shards, parts) in [(1, 1), (1, 16), (4, 8), (8, 16)] {
+    for (shards, parts) in [(1, 16), (1, 1), (4, 4), (4, 8), (8, 8)] {
         samples.push(Layout::start(shards, parts).await?.cost("busiest", LARGE_APPLICATION).await?);
     }
-    for (shards, parts) in [(1, 1), (4, 8)] {
+    for (shards, parts) in [(1, 1), (4, 4)] {
         samples.push(Layout::start(shards, parts).await?.cost("skewed", skewed).await?);
         samples.push(Layout::start(shards, parts).await?.throttled_rate().await?);
         samples.extend(Layout::start(shards, parts).await?.idle().await?);

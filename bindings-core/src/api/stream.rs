@@ -44,6 +44,7 @@ pub struct StreamOptions {
     pub persist: bool,
     /// Divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its shards. The key of an event decides its part,
     /// and order holds within a key. Another number than the stored one is refused. Default: the stored number, or 1.
+    #[cfg_attr(apigen, go_option = "Access")]
     pub parts: Option<usize>,
 }
 

@@ -367,31 +367,31 @@ public class Client internal constructor(
      * search all keys, but each change takes about 3 µs longer.
      * @param watchQueue How many events may wait for a slow watcher. After that, waiting events of the
      * same key are merged. Default: 4,096.
+     * @param scope The scope of the map. Maps and streams of one scope can be changed together in one
+     * atomic step.
      * @param ttl The time to live of the whole map, from its creation on. After it, the map is destroyed
      * with all its keys. Default: the stored one, or none.
      * @param slidingTtl A time to live of the whole map that each write renews. Default: the stored one,
      * or none.
      * @param persist Removes the time to live of the whole map.
-     * @param scope The scope of the map. Maps and streams of one scope can be changed together in one
-     * atomic step.
      */
     public suspend fun <T : Any> map(
         name: String,
         codec: Codec<T>,
         ordered: Boolean = false,
         watchQueue: Int? = null,
+        scope: String = Unset.TEXT,
         ttl: Duration? = null,
         slidingTtl: Duration? = null,
         persist: Boolean = false,
-        scope: String = Unset.TEXT,
     ): PonosMap<T> {
         val options = listOf<Any?>(
             ordered,
             watchQueue,
+            Unset.orNull(scope),
             ttl,
             slidingTtl,
             persist,
-            Unset.orNull(scope),
         )
         val answer = handle.call("client.map", name, codec.name, options)
         return PonosMap(answer.asHandle(), codec)
@@ -420,6 +420,8 @@ public class Client internal constructor(
      * publish fails with [PonosException.Limited] at once.
      * @param inspect It is opened as an operator's tool needs it: only if it exists, whatever options and
      * codec it has, and also by a user who may only read.
+     * @param scope The scope of the stream. Maps and streams of one scope can be changed together in one
+     * atomic step.
      * @param ttl The time to live of the whole stream, from its creation on. After it, the stream is
      * destroyed with its events and groups. Default: the stored one, or none.
      * @param slidingTtl A time to live of the whole stream that each publish renews. Default: the stored
@@ -428,8 +430,6 @@ public class Client internal constructor(
      * @param parts Divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its
      * shards. The key of an event decides its part, and order holds within a key. Another number than the
      * stored one is refused. Default: the stored number, or 1.
-     * @param scope The scope of the stream. Maps and streams of one scope can be changed together in one
-     * atomic step.
      */
     public suspend fun <T : Any> stream(
         name: String,
@@ -439,11 +439,11 @@ public class Client internal constructor(
         maxAge: Duration? = null,
         whenBehind: WhenBehind? = null,
         inspect: Boolean = false,
+        scope: String = Unset.TEXT,
         ttl: Duration? = null,
         slidingTtl: Duration? = null,
         persist: Boolean = false,
         parts: Int? = null,
-        scope: String = Unset.TEXT,
     ): Stream<T> {
         val options = listOf<Any?>(
             maxLen,
@@ -451,11 +451,11 @@ public class Client internal constructor(
             maxAge,
             whenBehind,
             inspect,
+            Unset.orNull(scope),
             ttl,
             slidingTtl,
             persist,
             parts,
-            Unset.orNull(scope),
         )
         val answer = handle.call("client.stream", name, codec.name, options)
         return Stream(answer.asHandle(), codec)

@@ -519,7 +519,7 @@ end
 --@pool/modules.lua:17
 end
 
-local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_news=\11 add_tasks=\1 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 crash=\2 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_run=\2 enter_with_all_retries=\2 flush_counts=\3 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_stopped=\17 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_overdraft=\25 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
+local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_news=\11 add_tasks=\1 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 crash=\2 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_run=\2 enter_with_all_retries=\2 flush_counts=\3 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_stopped=\17 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_empty_queue=\25 note_overdraft=\25 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
 
 
 local touched, freed, routes = {}, {}, {}
@@ -1564,7 +1564,7 @@ commands[36] = function(command)
 end
 --@pool/modules.lua:41
 end,
-function() local call_with = exports[1] local insert = exports[9] local WAITS = exports[15] local RUNS = exports[17] local name = exports[20] local record = exports[23] local include = exports[25] local accounts = exports[26] local account = exports[27] local key_limit_of = exports[45] local is_shadow = exports[52] local changes = exports[58] local report = exports[60] local call = exports[86] local pack = exports[87] local read = exports[88] local sub = exports[89] local unpack = exports[91] local min = exports[94] local max = exports[95] local ACCOUNTS = exports[98] local now = exports[103] local machine = exports[106] -- luacheck: ignore 211
+function() local call_with = exports[1] local insert = exports[9] local WAITS = exports[15] local RUNS = exports[17] local name = exports[20] local record = exports[23] local include = exports[25] local accounts = exports[26] local account = exports[27] local key_limit_of = exports[45] local is_shadow = exports[52] local changes = exports[58] local report = exports[60] local call = exports[86] local pack = exports[87] local read = exports[88] local sub = exports[89] local byte = exports[90] local unpack = exports[91] local min = exports[94] local max = exports[95] local ACCOUNTS = exports[98] local now = exports[103] local machine = exports[106] -- luacheck: ignore 211
 --@pool/counts.lua:4
 local function add_stored(each, stored)
   local waiting, running, next = 0, 0, 0
@@ -1644,6 +1644,9 @@ function machine.count(task, from, to)
     if bounds then
       if running < 0 and each.running >= bounds.running then include(freed, each.name) end
       if waiting > 0 and each.waiting == bounds.waiting then machine.note_overdraft(each.name) end
+      if each.waiting + waiting <= 0 and byte(each.limit, -1) == 255 then
+        machine.note_empty_queue(each.name, running < 0 or bounds.interval > 1)
+      end
       if from == 114 and running > 0 and bounds.interval > 0 then each.next = max(each.next, now * 1000) + bounds.interval end
     end
     each.waiting, each.running = each.waiting + waiting, each.running + running
@@ -3681,7 +3684,7 @@ commands[37] = function(command)
 end
 --@pool/modules.lua:63
 end,
-function() local get = exports[3] local put = exports[4] local blob = exports[21] local record = exports[23] local set_timer = exports[24] local account = exports[27] local report = exports[60] local call = exports[86] local pack = exports[87] local read = exports[88] local byte = exports[90] local RECORDS = exports[97] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local blob = exports[21] local record = exports[23] local set_timer = exports[24] local account = exports[27] local report = exports[60] local call = exports[86] local pack = exports[87] local read = exports[88] local byte = exports[90] local min = exports[94] local RECORDS = exports[97] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
 --@pool/grants.lua:3
 commands[41] = function(command)
   local limit, expected, waiting, running, latest, ledger, row, next = read('>I4c0I4c0I8I8I8I4c0I4c0I8', command, 2)
@@ -3697,32 +3700,39 @@ end
 
 local function pace(limit)
   local row = account(limit).limit
-  if not row or byte(row, -1) ~= 255 or #row < 10 then return end
-  local period, phase, is_yielding = read('>I4I4B', row, #row - 10 + 1)
-  return period, phase, is_yielding == 1
+  if not row or byte(row, -1) ~= 255 or #row < 11 then return end
+  local period, phase, is_yielding, is_contended = read('>I4I4BB', row, #row - 11 + 1)
+  return period, phase, is_yielding == 1, is_contended == 1
 end
 
 local function demand(limit)
-  local is_blocked, has_timer = record('>BB', get('Z' .. limit))
-  return is_blocked == 1, has_timer == 1
+  local is_blocked, has_timer, doublings = record('>BBB', get('Z' .. limit))
+  return is_blocked == 1, has_timer == 1, min(doublings or 0, 3)
 end
 
-local function save_demand(limit, is_blocked, has_timer)
+local function save_demand(limit, is_blocked, has_timer, doublings)
   local key = 'Z' .. limit
-  local value = (is_blocked or has_timer) and pack('>BB', is_blocked and 1 or 0, has_timer and 1 or 0)
+  local value = (is_blocked or has_timer) and pack('>BBB', is_blocked and 1 or 0, has_timer and 1 or 0, doublings)
   if value ~= (get(key) or false) then put(key, value) end
 end
 
 function machine.note_demand(limit, is_blocked, is_freed)
   local period, _, is_yielding = pace(limit)
   if not period then return end
-  local _, has_timer = demand(limit)
+  local _, has_timer, doublings = demand(limit)
   is_blocked = is_blocked and not account(limit).paused
   if (is_blocked and period > 0 and not has_timer) or (is_freed and is_yielding) then
     has_timer = true
     set_timer(now, 'B' .. limit)
   end
-  save_demand(limit, is_blocked, has_timer)
+  save_demand(limit, is_blocked, has_timer, doublings)
+end
+
+function machine.note_empty_queue(limit, has_spare)
+  local period, _, _, is_contended = pace(limit)
+  if not period then return end
+  if not demand(limit) then save_demand(limit, false, false) end
+  if is_contended and has_spare then set_timer(now, 'B' .. limit) end
 end
 
 function machine.note_overdraft(limit)
@@ -3730,15 +3740,18 @@ function machine.note_overdraft(limit)
 end
 
 function machine.ask_for_balance(limit)
-  local period, phase, is_yielding = pace(limit)
-  local is_blocked = demand(limit)
+  local period, phase, is_yielding, is_contended = pace(limit)
+  local is_blocked, _, doublings = demand(limit)
   local has_timer = is_blocked and (period or 0) > 0
   local each = account(limit)
   local is_overdrawn = each.bounds and each.waiting > each.bounds.waiting
   if is_overdrawn then machine.note_overdraft(limit) end
-  if has_timer or is_yielding or is_overdrawn then report(synced.schedules, blob('Z' .. limit)) end
-  if has_timer then set_timer(now + period - (now + phase) % period, 'B' .. limit) end
-  save_demand(limit, is_blocked, has_timer)
+  if has_timer or is_yielding or is_contended or is_overdrawn then report(synced.schedules, blob('Z' .. limit)) end
+  if has_timer then
+    period, phase = period * 2 ^ doublings, phase * 2 ^ doublings
+    set_timer(now + period - (now + phase) % period, 'B' .. limit)
+  end
+  save_demand(limit, is_blocked, has_timer, has_timer and min(doublings + 1, 3) or 0)
 end
 
 

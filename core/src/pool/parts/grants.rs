@@ -92,14 +92,17 @@ impl Parts {
         let began = time::now();
         let read = |part: Arc<Shared>| async move {
             let readings = time::within(began + patience, "the answer", part.readings(names)).await;
-            readings.map_err(|error| part.role.note_failure(error))
+            readings
+                .map(|readings| (readings, time::since(began)))
+                .map_err(|error| part.role.note_failure(error))
         };
         let answers = join_all(self.members.clone().into_iter().map(read)).await;
+        let slowest = answers.iter().flatten().map(|(_, took)| *took).max().unwrap_or_default();
         let survey = |(position, name): (usize, &Key)| Survey {
             name: name.clone().into(),
-            parts: answers.iter().map(|answer| Some(answer.as_ref().ok()?[position].clone())).collect(),
+            parts: answers.iter().map(|answer| Some(answer.as_ref().ok()?.0[position].clone())).collect(),
             now: self.members[0].engine.now() * 1_000,
-            delay: (2 * time::since(began) + MIN_WRITE_DELAY).as_micros() as u64,
+            delay: (2 * slowest + MIN_WRITE_DELAY).as_micros() as u64,
         };
         let surveys = names.iter().enumerate().map(survey).collect();
         (surveys, answers.into_iter().find_map(Result::err))

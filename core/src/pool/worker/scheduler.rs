@@ -32,7 +32,7 @@ const END_BYTES: usize = 1 << 20;
 /// From this size on, the body of a task counts for that.
 pub(super) const LARGE_BODY_BYTES: usize = 4 << 10;
 
-/// Where commits are scarce, or another part has the turn: how long a worker waits for more ends after it has started several tasks.
+/// Where commits are scarce, how long a worker waits for more ends after it has started several tasks.
 const GATHERING: Duration = Duration::from_millis(2);
 
 /// What the scheduler does next.
@@ -163,7 +163,7 @@ impl Runner {
                 let state = &mut *self.state.lock();
                 if state.standby.take_if(|standby| *standby == until).is_some() {
                     self.tasks.spawn(self.clone().step_in());
-                } else if state.due <= state.session.sweep {
+                } else if state.due <= state.session.sweep && !state.share.is_end_of_batch_wait(until) {
                     state.must_sync = true;
                 }
             }
@@ -194,6 +194,9 @@ impl Runner {
             state.session.recover_lost_pushes();
         }
         let session = &state.session;
+        if let Some(until) = state.share.awaits_batch(state.open) {
+            return Next::Wait(Some(until));
+        }
         let is_called = self.has_turn(state);
         let must_sync =
             is_called || state.must_sync || !state.ends.is_empty() || session.number != session.confirmed;
@@ -347,8 +350,7 @@ impl Runner {
         session.number = number;
         session.confirmed = number;
         session.signalled = session.signalled.max(synced.signalled);
-        let gathers = self.are_commits_scarce() || self.crew.sharing.is_some();
-        session.gathers_until = (is_batch && gathers).then(|| time::now() + GATHERING);
+        session.gathers_until = (is_batch && self.are_commits_scarce()).then(|| time::now() + GATHERING);
         let routed = session.last.routed;
         self.do_chores(state, &mut synced, routed);
         let before = std::mem::replace(&mut state.session.last, synced);

@@ -75,10 +75,12 @@ constants! {
 
     /// How often a part asks for more while more tasks wait than its grant allows.
     OVERDRAFT_PERIOD_MS: u64 = 500;
+    /// A part that stays blocked asks for a larger grant less and less often: its period doubles up to this many times.
+    MAX_ASK_DOUBLINGS: u8 = 3;
     /// The last byte of a limit's row that is a grant.
     GRANT_MARK: u8 = 0xff;
     /// The size of its pace, with that byte.
-    PACE_FIELD_BYTES: u32 = 10;
+    PACE_FIELD_BYTES: u32 = 11;
 
     // Only the script has these. They change its speed, and not its results.
 

@@ -356,7 +356,12 @@ impl Traffic {
     }
 
     fn grant(&mut self, name: keys::Key, bounds: &Bounds) -> Command {
-        let pace = Pace { period: self.pick(&[0, 100]), phase: 30, is_yielding: self.one_in(3) };
+        let pace = Pace {
+            period: self.pick(&[0, 100]),
+            phase: 30,
+            is_yielding: self.one_in(3),
+            is_contended: self.one_in(2),
+        };
         let stored = self.store.get(Table::Records, &keys::ledger(&name));
         let [waiting, running, next] = [(); 3].map(|()| if self.one_in(6) { 1 } else { 2 * NEVER });
         Command::Grant(Grant {

@@ -79,6 +79,9 @@ function machine.count(task, from, to)
     if bounds then
       if running < 0 and each.running >= bounds.running then include(freed, each.name) end
       if waiting > 0 and each.waiting == bounds.waiting then machine.note_overdraft(each.name) end
+      if each.waiting + waiting <= 0 and byte(each.limit, -1) == <GRANT_MARK> then
+        machine.note_empty_queue(each.name, running < 0 or bounds.interval > 1)
+      end
       if from == <State.Ready> and running > 0 and bounds.interval > 0 then each.next = max(each.next, now * 1000) + bounds.interval end
     end
     each.waiting, each.running = each.waiting + waiting, each.running + running

@@ -15,6 +15,11 @@ use ponos_pool_model::pool::parts::rota::Rota;
 use super::{Runner, State};
 use crate::pool::shared::role::{MEMBERSHIP_BITS, SLOW_PART};
 
+/// While all servers are slow, a part loses its room only if it is slower by this factor.
+const SLOW_CALL_FACTOR: u64 = 4;
+
+const BATCH_WAIT: Duration = Duration::from_millis(2);
+
 /// A part with a backlog is weighed again after this time. The pause doubles while the backlog lasts.
 const FIRST_WEIGHING_PAUSE: Duration = Duration::from_millis(500);
 const LONGEST_WEIGHING_PAUSE: Duration = Duration::from_secs(8);
@@ -30,8 +35,22 @@ pub(in crate::pool::worker) struct Sharing {
 pub(in crate::pool::worker) struct Share {
     weighed_at: Option<Instant>,
     weighing_pause: Duration,
+    /// Until when it waits for its last batch, and the number of its runs without that batch.
+    batch: Option<(Instant, usize)>,
     /// The limits that it has to balance next; absent while it balances none.
     unbalanced: Option<BTreeSet<Key>>,
+}
+
+impl Share {
+    /// If the tasks of a batch are short, one call can end them and claim the next. So it briefly keeps their room from the other parts.
+    pub(in crate::pool::worker) fn awaits_batch(&self, open_runs: usize) -> Option<Instant> {
+        let (until, other_runs) = self.batch?;
+        (open_runs > other_runs && time::now() < until).then_some(until)
+    }
+
+    pub(in crate::pool::worker) fn is_end_of_batch_wait(&self, moment: Instant) -> bool {
+        self.batch.is_some_and(|(until, _)| until == moment)
+    }
 }
 
 impl Sharing {
@@ -109,12 +128,22 @@ impl Runner {
             sharing.rota.lock().release(self.index, true);
             self.pass_room_on();
         };
-        tokio::select! {
+        let began = sharing.now();
+        let patience =
+            SLOW_PART.max(Duration::from_millis(SLOW_CALL_FACTOR * sharing.rota.lock().usual_call_ms()));
+        let outcome = tokio::select! {
             biased;
-            outcome = &mut call => return outcome.inspect_err(|_| step_aside()),
-            () = time::sleep_awake(time::awake() + SLOW_PART) => step_aside(),
+            outcome = &mut call => outcome,
+            () = time::sleep_awake(time::awake() + patience) => {
+                step_aside();
+                call.await
+            }
+        };
+        match outcome {
+            Ok(()) => sharing.rota.lock().note_call((sharing.now() - began).min(time::whole_ms(patience))),
+            Err(_) => step_aside(),
         }
-        call.await
+        outcome
     }
 
     /// Counts the tasks that it has got for `room`.
@@ -128,6 +157,7 @@ impl Runner {
         let mut rota = sharing.rota.lock();
         rota.settle(self.index, room as usize, starts, state.is_listed_idle && !state.session.last.more);
         let share = &mut state.share;
+        share.batch = (starts > 1).then(|| (time::now() + BATCH_WAIT, state.open.saturating_sub(starts)));
         if !rota.is_contested(self.index) {
             share.weighing_pause = FIRST_WEIGHING_PAUSE;
         } else if share.weighed_at.is_none_or(|at| at + share.weighing_pause <= time::awake()) {

@@ -1,7 +1,7 @@
 //! The machine's side of [grants](crate::pool::parts::grant): it stores them, and asks a worker for more while one blocks tasks.
 
 use super::super::command::Grant;
-use super::super::constants::OVERDRAFT_PERIOD_MS;
+use super::super::constants::{MAX_ASK_DOUBLINGS, OVERDRAFT_PERIOD_MS};
 use super::super::keys::{self, Timer};
 use super::super::parts::grant::{Demand, Pace};
 use super::super::records::Account;
@@ -49,6 +49,18 @@ impl Machine<'_> {
         self.save_demand(name, &demand);
     }
 
+    /// No task of a limit waits any more. `has_spare` says that a permit or a rate is unused now.
+    pub(super) fn note_empty_queue(&mut self, name: &[u8], has_spare: bool) {
+        let Some(pace) = self.pace(name) else { return };
+        // The next task that is blocked asks at once. If blocked tasks were cancelled, their queues still have to be released.
+        if self.record::<Demand>(&keys::demand(name)).is_some_and(|demand| !demand.is_blocked) {
+            self.save_demand(name, &Demand::default());
+        }
+        if pace.is_contended && has_spare {
+            self.set_timer(self.now, Timer::Balance, name);
+        }
+    }
+
     /// Retries and the tasks of transactions are never refused. The other parts then have to admit fewer.
     pub(super) fn note_overdraft(&mut self, name: &[u8]) {
         if self.pace(name).is_some() {
@@ -69,18 +81,17 @@ impl Machine<'_> {
         if is_overdrawn {
             self.note_overdraft(name);
         }
-        if demand.has_timer || pace.is_yielding || is_overdrawn {
+        if demand.has_timer || pace.is_yielding || pace.is_contended || is_overdrawn {
             self.synced.schedules.push(keys::demand(name).into());
         }
         if demand.has_timer {
             // On a grid, so that the limits of a part share their reads, and two timers of one limit become one.
-            let period = u64::from(pace.period);
-            self.set_timer(
-                self.now + period - (self.now + u64::from(pace.phase)) % period,
-                Timer::Balance,
-                name,
-            );
+            let [period, phase] = [pace.period, pace.phase]
+                .map(|time| u64::from(time) << demand.doublings.min(MAX_ASK_DOUBLINGS));
+            self.set_timer(self.now + period - (self.now + phase) % period, Timer::Balance, name);
         }
+        demand.doublings =
+            if demand.has_timer { demand.doublings.saturating_add(1).min(MAX_ASK_DOUBLINGS) } else { 0 };
         self.save_demand(name, &demand);
     }
 }

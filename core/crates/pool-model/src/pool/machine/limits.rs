@@ -45,6 +45,9 @@ impl Machine<'_> {
                 if waiting > 0 && account.waiting == bounds.waiting {
                     self.note_overdraft(&name);
                 }
+                if account.waiting.saturating_add_signed(waiting) == 0 {
+                    self.note_empty_queue(&name, running < 0 || bounds.interval > 1);
+                }
                 if from == State::Ready && running > 0 && bounds.interval > 0 {
                     account.next = account.next.max(self.now * 1_000) + bounds.interval;
                 }

@@ -18,6 +18,10 @@ use crate::pool::wire::Wire;
 const NO_CEILING: u64 = 1 << 53;
 const ANY_ACCOUNT: Account = Account { waiting: NO_CEILING, running: NO_CEILING, next: NO_CEILING };
 
+/// A part keeps a scarce unit for this long, and longer on slow servers, so that the time of a transfer is a small loss.
+const MIN_TURN_MICROS: u64 = 1_000_000;
+const DELAYS_PER_TURN: u64 = 16;
+
 /// The state of one limit in one part.
 #[derive(Clone, Debug, Default)]
 pub struct Reading {
@@ -57,6 +61,8 @@ struct Draft<'a> {
     next_ceiling: u64,
     /// That time with the units that it receives.
     next: u64,
+    /// The time for which it may keep a scarce unit.
+    turn: u64,
 }
 
 impl Survey {
@@ -166,7 +172,15 @@ impl Survey {
         // At a high rate, more tasks start before the write. It would never succeed without a margin for them.
         let has_margin = is_in_use && whole.units[RATE].is_some() && interval <= self.delay;
         let next = reading.account.next.max(self.now) + if has_margin { self.delay + interval } else { 0 };
-        Draft { index, reading, before: ledger.clone(), ledger, next_ceiling: next, next }
+        Draft {
+            index,
+            reading,
+            before: ledger.clone(),
+            ledger,
+            next_ceiling: next,
+            next,
+            turn: MIN_TURN_MICROS.max(DELAYS_PER_TURN * self.delay),
+        }
     }
 
     /// Issues the units of a new limit, and returns whether it did. Tasks from before it get theirs first, so it waits until they fit.
@@ -207,7 +221,11 @@ impl Survey {
     }
 
     fn finish(&self, whole: &Whole, draft: Draft<'_>) -> Option<(usize, Grant)> {
-        let Draft { index, reading, before, mut ledger, next_ceiling, next } = draft;
+        let Draft { index, reading, before, mut ledger, next_ceiling, next, .. } = draft;
+        let mut others = self.parts.iter().enumerate().filter(|(other, _)| *other != index);
+        let is_other_blocked = others.any(|(_, part)| part.as_ref().is_some_and(|part| part.is_blocked));
+        let has_tasks = reading.account.waiting + reading.account.running > 0;
+        ledger.is_contended = is_other_blocked && has_tasks && whole.can_start(&ledger);
         if ledger == before {
             return None;
         }

@@ -172,8 +172,8 @@ fn no_limit_is_exceeded_by_stale_readings_and_late_writes() {
 fn the_parts_that_wait_share_the_whole_limit() {
     for (limit, per_second) in limits() {
         for waits in [[0, 0, 0, 1, 0], [1, 0, 1, 0, 0], [1; PART_COUNT]] {
-            let starts = World::new(limit, waits.map(|waits| waits * 100_000)).run(10);
-            let share = 10 * per_second / waits.iter().sum::<u64>() as usize;
+            let starts = World::new(limit, waits.map(|waits| waits * 100_000)).run(20);
+            let share = 20 * per_second / waits.iter().sum::<u64>() as usize;
             for (count, waits) in starts.iter().zip(waits) {
                 assert!(*count >= waits as usize * share * 3 / 4, "{limit:?}: {starts:?}");
             }

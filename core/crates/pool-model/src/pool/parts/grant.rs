@@ -7,7 +7,7 @@
 use bytes::Bytes;
 
 use crate::pool::NEVER;
-use crate::pool::constants::{GRANT_MARK, PACE_FIELD_BYTES};
+use crate::pool::constants::{GRANT_MARK, MAX_ASK_DOUBLINGS, PACE_FIELD_BYTES};
 use crate::pool::limit::Limit;
 use crate::pool::records::Bounds;
 use crate::pool::wire::{Wire, structs};
@@ -27,11 +27,11 @@ const MAX_UNITS: u64 = u32::MAX as u64;
 /// The tag of the extension field with the [`Pace`], behind a limit.
 const PACE_FIELD_TAG: u8 = 1;
 
-/// A blocked part asks this often. Each time all parts are read, so many parts ask less often.
+/// A blocked part asks this often at first. Each time all parts are read, so many parts ask less often.
 const MIN_ASK_PERIOD_MS: u64 = 100;
 const ASK_PERIOD_PER_PART_MS: u64 = 12;
 /// A slow rate makes it ask less often, but a running task may end at any time.
-const MAX_ASK_PERIOD_WITH_PERMITS_MS: u64 = 1_000;
+const MAX_ASK_PERIOD_WITH_PERMITS_MS: u64 = 250;
 const MAX_ASK_PERIOD_MS: u64 = 60_000;
 
 structs! {
@@ -51,6 +51,8 @@ structs! {
         pub first_next: u64,
         /// When the burst of the units that it has given away is full again, in microseconds.
         pub given_next: u64,
+        /// See [`Pace::is_contended`].
+        pub is_contended: bool,
         /// Its transfers with each part that it has had any with.
         pub peers: Vec<Peer>,
     }
@@ -67,12 +69,14 @@ structs! {
 
     /// The end of a limit's row that is a grant. It says when the machine asks a worker to balance the limit.
     pub struct Pace {
-        /// The time between two requests while the grant blocks tasks; 0 if there is no more to get.
+        /// The shortest time between two requests while the grant blocks tasks; 0 if there is no more to get.
         pub period: u32,
         /// Shifts those times, so that the parts ask one after the other.
         pub phase: u32,
         /// Whether it also asks at the end of each task, because another part waits for the permit.
         pub is_yielding: bool,
+        /// Whether it also asks when it runs out of tasks, because other parts are blocked.
+        pub is_contended: bool,
     }
 
     /// The machine's record of a grant that blocks tasks.
@@ -81,6 +85,8 @@ structs! {
         pub is_blocked: bool,
         /// Whether the next request has its timer.
         pub has_timer: bool,
+        /// How often the period has doubled since it was blocked.
+        pub doublings: u8,
     }
 }
 
@@ -197,13 +203,14 @@ impl Whole {
             period: period as u32,
             phase: (period * index as u64 / parts as u64) as u32,
             is_yielding: ledger.permits < ledger.held(RUNNING),
+            is_contended: ledger.is_contended,
         };
         pace.behind(&[self.bounds_of(ledger).encode(), self.packed.clone()].concat())
     }
 
     fn ask_period(&self, parts: usize) -> u64 {
         let longest = self.units[RUNNING].map_or(MAX_ASK_PERIOD_MS, |_| MAX_ASK_PERIOD_WITH_PERMITS_MS);
-        let quarter_interval = self.bounds.interval / 1_000 / 4;
-        quarter_interval.clamp(MIN_ASK_PERIOD_MS, longest).max(ASK_PERIOD_PER_PART_MS * parts as u64)
+        let for_rate = (self.bounds.interval / 1_000) >> MAX_ASK_DOUBLINGS;
+        for_rate.clamp(MIN_ASK_PERIOD_MS, longest).max(ASK_PERIOD_PER_PART_MS * parts as u64)
     }
 }

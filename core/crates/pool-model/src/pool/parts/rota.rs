@@ -10,6 +10,12 @@
 const TURN_MS: u64 = 100;
 const FILLS_PER_TURN: usize = 4;
 
+/// On slow servers, a turn has time for this many calls.
+const CALLS_PER_TURN: u64 = 8;
+
+/// The usual time of a call is an average in which the last one has this fraction.
+const CALL_TIME_SMOOTHING: u64 = 8;
+
 /// The virtual time of one start at the weight 1.
 const START_COST: u128 = 1 << 32;
 
@@ -52,6 +58,7 @@ pub struct Rota {
     clock: u128,
     starts_per_turn: usize,
     tasks_per_sync: usize,
+    usual_call_ms: u64,
 }
 
 impl Part {
@@ -70,7 +77,14 @@ impl Rota {
     pub fn new(parts: usize, concurrency: usize, tasks_per_sync: usize) -> Self {
         let part = Part { supply: Supply::Unknown, reserved: 0, service: 0, weight: 1, is_absent: true };
         let starts_per_turn = FILLS_PER_TURN * concurrency;
-        Self { parts: vec![part; parts], turn: None, clock: 0, starts_per_turn, tasks_per_sync }
+        Self {
+            parts: vec![part; parts],
+            turn: None,
+            clock: 0,
+            starts_per_turn,
+            tasks_per_sync,
+            usual_call_ms: 0,
+        }
     }
 
     /// The room that no sync of another part has asked for.
@@ -103,8 +117,11 @@ impl Rota {
         };
         if leader == index && self.live_turn(now).is_none() {
             self.clock = self.parts[index].service;
-            self.turn =
-                Some(Turn { part: index, ends_at: now + TURN_MS, starts_left: self.turn_starts(index) });
+            self.turn = Some(Turn {
+                part: index,
+                ends_at: now + TURN_MS.max(CALLS_PER_TURN * self.usual_call_ms),
+                starts_left: self.turn_starts(index),
+            });
         }
         let allowed = if self.has_plenty(leader, room) {
             free
@@ -139,6 +156,18 @@ impl Rota {
     pub fn release(&mut self, index: usize, is_absent: bool) {
         self.parts[index].reserved = 0;
         self.parts[index].is_absent = is_absent;
+    }
+
+    /// Notes the time that a call to any part has taken.
+    pub const fn note_call(&mut self, milliseconds: u64) {
+        self.usual_call_ms =
+            (self.usual_call_ms * (CALL_TIME_SMOOTHING - 1) + milliseconds) / CALL_TIME_SMOOTHING;
+    }
+
+    /// The usual time of a call.
+    #[must_use]
+    pub const fn usual_call_ms(&self) -> u64 {
+        self.usual_call_ms
     }
 
     /// Whether a part cannot claim.

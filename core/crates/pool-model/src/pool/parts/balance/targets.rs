@@ -3,14 +3,14 @@
 use super::Draft;
 use crate::pool::parts::grant::{RATE, RUNNING, Units, WAITING, Whole};
 
-/// A part keeps a scarce unit for this long, so that the time of a transfer is a small loss.
-const TURN_MICROS: u64 = 250_000;
-
-/// If it has started no task yet, its workers are busy, and it keeps the unit for this long.
-const UNUSED_TURN_MICROS: u64 = 2_000_000;
+/// If a part has started no task in its turn, its workers are busy, and its turn is longer by this factor.
+const UNUSED_TURN_FACTOR: u64 = 2;
 
 /// A part that has started a task within this time still uses its rate.
 const RECENT_START_MICROS: u64 = 100_000;
+
+/// A part that starts no task for this fraction of a turn loses the rest of it.
+const PAUSES_PER_TURN: u64 = 8;
 
 /// The order in which parts get the units that cannot be divided evenly.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -52,7 +52,10 @@ fn served(whole: &Whole, ranked: &[&Draft<'_>], now: u64) -> Vec<bool> {
     let mut places: u64 = [RUNNING, RATE].into_iter().filter_map(all_held).min().unwrap_or(0);
     let mut served = Vec::new();
     for draft in ranked {
-        let is_served = places > 0 && (draft.reading.is_blocked || draft.has_unused_turn(whole, now));
+        let is_served = places > 0
+            && (draft.reading.is_blocked
+                || draft.has_unused_turn(whole, now)
+                || draft.is_between_tasks(whole, now));
         places -= u64::from(is_served);
         served.push(is_served);
     }
@@ -121,7 +124,13 @@ impl Draft<'_> {
 
     fn has_unused_turn(&self, whole: &Whole, now: u64) -> bool {
         let is_unused = self.used(WAITING) > 0 && self.reading.account.next <= self.before.first_next;
-        is_unused && whole.can_start(&self.before) && now < self.before.since + UNUSED_TURN_MICROS
+        is_unused && whole.can_start(&self.before) && now < self.before.since + UNUSED_TURN_FACTOR * self.turn
+    }
+
+    /// Whether its next task probably only waits for a worker.
+    fn is_between_tasks(&self, whole: &Whole, now: u64) -> bool {
+        let has_just_started = now < self.reading.account.next + self.turn / PAUSES_PER_TURN;
+        self.used(WAITING) > 0 && has_just_started && self.rank(whole, now) == Rank::InTurn
     }
 
     fn rank(&self, whole: &Whole, now: u64) -> Rank {
@@ -131,7 +140,7 @@ impl Draft<'_> {
             Rank::Yielding
         } else if !can_start && self.reading.is_blocked {
             Rank::WaitingSince(since)
-        } else if (can_start && now < since + TURN_MICROS) || self.has_unused_turn(whole, now) {
+        } else if (can_start && now < since + self.turn) || self.has_unused_turn(whole, now) {
             Rank::InTurn
         } else {
             Rank::HoldingFor(now.saturating_sub(since))
