@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures Ponos beside its peers: tools/bench.sh [maps|streams|pools|queues|durable|sqlite|postgres|rings|apps|calls|jvm|servers|operator|costs] [ROUNDS|tables]. Before calls are measured it installs
+# Measures Ponos beside its peers: tools/bench.sh [maps|streams|pools|queues|durable|sqlite|postgres|rings|apps|calls|jvm|servers|shards|operator|costs] [ROUNDS|tables]. Before calls are measured it installs
 # the languages' own Redis clients, beside the installed packages of Ponos; before streams or apps are measured it fetches
 # nats-server, unless there is one: Debian's package is unpacked under target/nats and nothing is installed, because
 # an installed one is started as a service. Without it the rows beside NATS are left out, and it says why.
@@ -92,7 +92,7 @@ huey() {
 }
 
 # Without a word for a part all are measured.
-parts=$(printf '%s\n' "$@" | grep -x 'maps\|streams\|pools\|queues\|durable\|sqlite\|postgres\|rings\|apps\|limiter\|pubsub\|sidecar\|calls\|jvm\|servers\|operator\|costs' || echo "maps streams pools queues durable sqlite postgres rings apps calls jvm servers operator costs")
+parts=$(printf '%s\n' "$@" | grep -x 'maps\|streams\|pools\|queues\|durable\|sqlite\|postgres\|rings\|apps\|limiter\|pubsub\|sidecar\|calls\|jvm\|servers\|shards\|operator\|costs' || echo "maps streams pools queues durable sqlite postgres rings apps calls jvm servers shards operator costs")
 case " $* " in *" tables "*) parts= ;; esac
 if [[ $parts =~ streams|apps|pubsub ]]; then nats; fi
 if [[ $parts == *pools* ]]; then bullmq && python_queues; fi

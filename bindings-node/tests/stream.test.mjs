@@ -311,7 +311,7 @@ test("info says how the stream and its groups are", async () => {
     info = await stream.info();
   }
   const { bytes, groups, ...rest } = JSON.parse(JSON.stringify(info));
-  assert.deepEqual(rest, { len: 2, first, last, maxLen: 1_000_000, maxBytes: 256 << 20 });
+  assert.deepEqual(rest, { len: 2, first, last, maxLen: 1_000_000, maxBytes: 256 << 20, parts: 1 });
   assert.ok(bytes > 0);
   const [{ oldestPendingMs, pending, ...group }] = groups;
   assert.deepEqual(group, { name: "g", lag: 0, consumers: 1 });

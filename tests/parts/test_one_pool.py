@@ -66,3 +66,16 @@ def test_the_functions_of_sql_reach_the_right_part():
             assert not pool.enqueue("wait", 0, **options).is_new()
         with pool.work({"wait": lambda job: job.wait("go")}):
             until(lambda: pool.info().kinds[0].done == 6, "the end of the tasks")
+
+
+def test_an_app_creates_its_pool_with_parts(tmp_path):
+    url = f"sqlite://{tmp_path}/ponos.db?timeout=60s"
+    app = ponos.App(url, "mails", parts=4)
+
+    @app.task
+    def send(to: str) -> None: ...
+
+    send.enqueue("ann")
+    with ponos.sync.open(url) as client:
+        info = client.pool("mails", inspect=True).info()
+    assert (info.parts, info.kinds[0].queued) == (4, 1)

@@ -71,6 +71,7 @@ nav:
           - sqlite.md
           - postgres.md
           - redis.md
+          - scaling.md
           - operating.md
           - monitoring.md
           - tracing.md
@@ -130,6 +131,7 @@ nav:
       - internals/streams.md
       - internals/expiry.md
       - internals/pool.md
+      - internals/parts.md
       - internals/handlers.md
       - internals/ring.md
       - internals/store.md

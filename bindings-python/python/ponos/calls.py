@@ -213,7 +213,7 @@ class ScopeCalls(Held[Any]):
         """
         return Opening(
             self._opened(
-                "client.map", name, codec, [ordered, watch_queue, ttl, sliding_ttl, persist, self._scope]
+                "client.map", name, codec, [ordered, watch_queue, self._scope, ttl, sliding_ttl, persist]
             )
         )
 
@@ -329,11 +329,11 @@ class ScopeCalls(Held[Any]):
                     max_age,
                     when_behind,
                     inspect,
+                    self._scope,
                     ttl,
                     sliding_ttl,
                     persist,
                     parts,
-                    self._scope,
                 ],
             )
         )
@@ -417,7 +417,7 @@ class ScopeCalls(Held[Any]):
         """
         return Opening(
             self._opened(
-                "client.pool", name, codec, [slots, lease, inspect, parts, spread_tenants, self._scope]
+                "client.pool", name, codec, [slots, lease, inspect, self._scope, parts, spread_tenants]
             )
         )
 

@@ -85,6 +85,10 @@ class App(Generic[V]):
     """The scope of the pool: see `Client.scope`."""
     lease: float | timedelta | None
     """How long a worker keeps its tasks without a heartbeat."""
+    parts: int | None
+    """Into how many parts the pool is divided."""
+    spread_tenants: bool
+    """Whether a pool with parts spreads the tasks of each tenant by key."""
     processes: int
     """How many child processes run the handlers, one task each. With 0, the worker runs them itself."""
     max_tasks: int | None
@@ -110,6 +114,8 @@ class App(Generic[V]):
         codec: Codec[V] | None = None,
         scope: str | None = None,
         lease: float | timedelta | None = None,
+        parts: int | None = None,
+        spread_tenants: bool = False,
         processes: int = 0,
         max_tasks: int | None = None,
         max_memory: int | None = None,
@@ -123,6 +129,8 @@ class App(Generic[V]):
             codec: Encodes payloads and results. Default: `ponos.json` if the app has a task function, else bytes.
             scope: The scope of the pool: see `Client.scope`. Default: none.
             lease: How long a worker keeps its tasks without a heartbeat, in seconds. Default: 5 s.
+            parts: Into how many parts the pool is divided, for Redis Cluster. Default: the stored number, or 1.
+            spread_tenants: Whether a pool with parts spreads the tasks of each tenant by key.
             processes: How many child processes run the handlers, one task each. Default: 0, so the worker runs them itself.
             max_tasks: After how many tasks a child process is replaced. Default: no limit.
             max_memory: A child process is replaced if it holds more bytes than this after a task. Default: no limit.
@@ -131,6 +139,8 @@ class App(Generic[V]):
         """
         _refuse_unknown(options, WorkOptions, "App")
         self.url, self.pool, self.codec, self.scope, self.lease = url, pool, codec, scope, lease
+        self.parts = parts
+        self.spread_tenants = spread_tenants
         self.processes, self.max_tasks, self.max_memory = processes, max_tasks, max_memory
         self.options, self.handlers, self.middleware = options, {}, Middleware()
         self.name = name
@@ -267,7 +277,9 @@ class App(Generic[V]):
 
     def _pool_of(self, client: Any, codec: Codec[Any] | None) -> Any:
         scope = client if self.scope is None else client.scope(self.scope)
-        return scope.pool(self.pool, codec=codec, lease=self.lease)
+        return scope.pool(
+            self.pool, codec=codec, lease=self.lease, parts=self.parts, spread_tenants=self.spread_tenants
+        )
 
     @asynccontextmanager
     async def work(self, **options: Unpack[WorkOptions]) -> AsyncIterator[Worker[V]]:

@@ -207,7 +207,7 @@ class ScopeCalls(Held[Any]):
             assert users["ann"]["age"] == 31
         """
         return self._opened(
-            "client.map", name, codec, [ordered, watch_queue, ttl, sliding_ttl, persist, self._scope]
+            "client.map", name, codec, [ordered, watch_queue, self._scope, ttl, sliding_ttl, persist]
         )
 
     @overload
@@ -321,11 +321,11 @@ class ScopeCalls(Held[Any]):
                 max_age,
                 when_behind,
                 inspect,
+                self._scope,
                 ttl,
                 sliding_ttl,
                 persist,
                 parts,
-                self._scope,
             ],
         )
 
@@ -407,7 +407,7 @@ class ScopeCalls(Held[Any]):
             assert (task.info()).state == "queued"
         """
         return self._opened(
-            "client.pool", name, codec, [slots, lease, inspect, parts, spread_tenants, self._scope]
+            "client.pool", name, codec, [slots, lease, inspect, self._scope, parts, spread_tenants]
         )
 
 

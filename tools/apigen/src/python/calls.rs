@@ -68,9 +68,12 @@ fn stays_open(surface: &Surface, Operation { result, .. }: &Operation) -> bool {
 fn opening(out: &mut String, io: Form<'_>, operation: &Operation, scoped: bool) {
     let (Operation { function, result, id, .. }, surface) = (operation, io.surface);
     let mut fields = surface.each(surface.options(operation));
+    let value = |field: &&Field| {
+        if field.is_scope() { "self._scope".to_owned() } else { sent(&field.name, &field.kind) }
+    };
+    let options: Vec<String> = fields.iter().map(value).collect();
     fields.retain(|field| !field.is_scope());
     let (takes, overloaded) = (named(surface, &fields, default), named(surface, &fields, |_| " = ..."));
-    let options: Vec<String> = fields.iter().map(|field| sent(&field.name, &field.kind)).collect();
     let uses = if scoped { render!("python/docs.md#uses", io) } else { String::new() };
     let codec = own_option("codec", CODEC);
     let docs = io.text(operation, &uses, &[&[&codec], &fields[..]].concat(), "        ");

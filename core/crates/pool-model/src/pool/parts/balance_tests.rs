@@ -125,7 +125,7 @@ fn limits() -> [(Limit, usize); 8] {
         (running(2), 40),
         (running(22), 440),
         (rate(2, 1), 2),
-        (rate(40, 7), 40),
+        (rate(40, 10), 40),
         (rate(1_000, 1), 1_000),
         (Limit { running: Some(1), ..rate(1_000, 100) }, 20),
         (Limit { running: Some(9), ..rate(10, 1) }, 10),
