@@ -12,7 +12,7 @@ TENANT_NAMES = ["", "acme", "a.b%2E", *(f"tenant-{number}" for number in range(5
 def pages(pool, **conditions):
     cursor = None
     while True:
-        page = pool.find(most=3, cursor=cursor, **conditions)
+        page = pool.find(max=3, cursor=cursor, **conditions)
         assert len(page.tasks) <= 3
         yield from page.tasks
         if not (cursor := page.cursor):
@@ -63,7 +63,7 @@ def test_the_functions_of_sql_reach_the_right_part():
             named = ", ".join(f"{name} => '{value}'" for name, value in options.items())
             task_id = server.sql(f"SELECT ponos.enqueue('jobs', 'wait', '0'::jsonb, {named})").strip()
             server.sql(f"SELECT ponos.signal('jobs', '{task_id}', 'go', '{number}'::jsonb)")
-            assert not pool.enqueue("wait", 0, **options).is_new()
+            assert not pool.enqueue("wait", 0, **options).is_new
         with pool.work({"wait": lambda job: job.wait("go")}):
             until(lambda: pool.info().kinds[0].done == 6, "the end of the tasks")
 
@@ -79,3 +79,11 @@ def test_an_app_creates_its_pool_with_parts(tmp_path):
     with ponos.sync.open(url) as client:
         info = client.pool("mails", inspect=True).info()
     assert (info.parts, info.kinds[0].queued) == (4, 1)
+
+
+def test_an_id_that_several_keys_have_finds_no_wrong_task():
+    with ponos.sync.open("memory://ambiguous") as client:
+        pool = client.pool("jobs", parts=4)
+        (task_id,) = {pool.enqueue("send", b"", task_id="same", key=f"key{number}").id for number in range(8)}
+        with pytest.raises(ponos.ConflictError, match="several tasks have this id"):
+            pool.task(task_id).cancel()

@@ -64,6 +64,7 @@ impl Shared {
                 bounds,
                 paused,
                 elsewhere: Account::default(),
+                missing_part: None,
                 account: account.and_then(Account::decode).unwrap_or_default(),
             }
         });

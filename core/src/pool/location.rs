@@ -7,11 +7,12 @@ use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use ponos_base::time;
 use ponos_macros::boxed;
-use ponos_model::error::Result;
+use ponos_model::error::{Error, Result};
+use ponos_pool_model::pool::task::split_id;
 use ponos_pool_model::pool::{TaskId, keys};
 
-use super::shared::Shared;
 use super::shared::role::SLOW_PART;
+use super::shared::{NAME_LENGTH, Shared};
 use crate::handle::Handle;
 
 /// The pool or part that has a task. Until [`Location::find`] has found the task, it is the likeliest part.
@@ -62,19 +63,29 @@ impl Search {
             let head = part.get(&[keys::head(&**id)]).await?.pop().flatten();
             Ok(head.map(|_| part))
         };
-        if let Ok(Some(part)) =
-            time::within(time::after(SLOW_PART), "the answer", look(likeliest.clone())).await
+        let is_random = split_id(id).1.len() == NAME_LENGTH as usize;
+        if is_random
+            && let Ok(Some(part)) =
+                time::within(time::after(SLOW_PART), "the answer", look(likeliest.clone())).await
         {
             return Ok(Some(part));
         }
         let parts = self.whole.own.get().cloned().unwrap_or_default();
-        first_found(parts.into_iter().map(look).collect()).await
+        let mut looks = parts.into_iter().map(look).collect();
+        let Some(part) = first_found(&mut looks).await? else { return Ok(None) };
+        if let Ok(Some(_)) = time::within(time::after(SLOW_PART), "the answer", first_found(&mut looks)).await
+        {
+            return Err(Error::conflict(
+                "several tasks have this id, which parts keep unique only within a key: find them by task_id and key",
+            ));
+        }
+        Ok(Some(part))
     }
 }
 
 /// The first answer that has something. Nothing is found only if all parts say so.
 pub(super) async fn first_found<T, F: Future<Output = Result<Option<T>>>>(
-    mut looks: FuturesUnordered<F>,
+    looks: &mut FuturesUnordered<F>,
 ) -> Result<Option<T>> {
     let mut outcome = Ok(None);
     while let Some(answer) = looks.next().await {

@@ -1,5 +1,6 @@
 //! Fan-in: several streams read as one.
 
+use std::collections::BTreeMap;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 use std::time::Duration;
@@ -11,7 +12,9 @@ use ponos_model::stream::merge::Merge;
 
 use super::event::Item;
 use super::options::{LONGEST, ReaderOptions, millis};
+use super::parts::MergedParts;
 use super::pull::{Pull, Pulled};
+use super::reader::Source;
 use super::{Reader, Stream};
 
 /// An item of one of several streams.
@@ -34,15 +37,27 @@ pub struct Merged {
 pub struct MergedReader {
     streams: Vec<Stream>,
     readers: Vec<Pin<Box<Pulled<Reader>>>>,
+    /// One for each reader.
+    inputs: Vec<Input>,
+    /// The streams with parts, by their numbers.
+    parted: BTreeMap<usize, MergedParts>,
+    /// The time of the latest event that was returned.
+    latest: u64,
     merge: Merge<Item>,
     /// How many streams are at their end.
     ended: usize,
     began: time::Instant,
 }
 
+#[derive(Clone, Copy)]
+struct Input {
+    stream: usize,
+    part: usize,
+}
+
 impl std::fmt::Debug for MergedReader {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "MergedReader({} streams, {} events wait)", self.readers.len(), self.merge.len())
+        write!(out, "MergedReader({} streams, {} events wait)", self.streams.len(), self.merge.len())
     }
 }
 
@@ -74,12 +89,32 @@ pub async fn merge(streams: &[Stream], options: ReaderOptions, max_wait: Duratio
         let message = format!("max_wait is {max_wait:?}; at most 100 years");
         return Err(Error::invalid(message).at("stream.merge", ""));
     }
-    let mut readers = Vec::with_capacity(streams.len());
-    for stream in streams {
-        readers.push(Box::pin(Pulled::new(stream.reader_with(options.clone()).await?)));
+    let mut readers = Vec::new();
+    let mut inputs = Vec::new();
+    let mut parted = BTreeMap::new();
+    for (stream, handle) in streams.iter().enumerate() {
+        let sources = match handle.reader_with(options.clone()).await?.0 {
+            Source::Parts(reader) => {
+                let (parts, readers) = MergedParts::new(reader);
+                parted.insert(stream, parts);
+                readers.into_iter().map(Source::Parts).collect()
+            }
+            single @ Source::Log(_) => vec![single],
+        };
+        inputs.extend((0..sources.len()).map(|part| Input { stream, part }));
+        readers.extend(sources.into_iter().map(|source| Box::pin(Pulled::new(Reader(source)))));
     }
-    let merge = Merge::new(streams.len(), millis(max_wait));
-    Ok(MergedReader { streams: streams.to_vec(), readers, merge, ended: 0, began: time::now() })
+    let merge = Merge::new(readers.len(), millis(max_wait));
+    Ok(MergedReader {
+        streams: streams.to_vec(),
+        readers,
+        inputs,
+        parted,
+        merge,
+        latest: 0,
+        ended: 0,
+        began: time::now(),
+    })
 }
 
 impl Pull for Reader {
@@ -157,10 +192,16 @@ impl MergedReader {
 
     fn take(&mut self) -> Option<Merged> {
         let merged = self.merge.pop(self.now())?;
-        let expired_before = self.streams[merged.stream].shared.known_expired_before();
+        let stream = self.inputs[merged.stream].stream;
+        let expired_before = self.streams[stream].shared.known_expired_before();
         let item = merged.event.gap_if_expired(expired_before).map_or(merged.event, Item::Gap);
-        let late = merged.late && matches!(item, Item::Event(_));
-        Some(Merged { stream: merged.stream, late, item })
+        let mut late = false;
+        if let Item::Event(event) = &item {
+            // A part may have seemed to be at its end while this event was on its way.
+            late = merged.late || (event.at() < self.latest && self.parted.contains_key(&stream));
+            self.latest = self.latest.max(event.at());
+        }
+        Some(Merged { stream, late, item })
     }
 
     /// Takes in what the streams have ready; whether there was something.
@@ -168,22 +209,32 @@ impl MergedReader {
         let (mut some, mut ended, now) = (false, 0, self.now());
         // Each has room of its own: one that is full must not keep away what its events wait for.
         let room = (FULL / self.readers.len()).max(1);
-        for (stream, reader) in self.readers.iter_mut().enumerate() {
-            while self.merge.held(stream) < room {
+        for (input, reader) in self.readers.iter_mut().enumerate() {
+            let Input { stream, part } = self.inputs[input];
+            while self.merge.held(input) < room {
                 match reader.as_mut().poll_next(context) {
                     Poll::Pending => break,
                     Poll::Ready(None) => {
                         ended += 1;
-                        self.merge.shown_until(stream, u64::MAX);
+                        self.merge.shown_until(input, u64::MAX);
                         break;
                     }
                     Poll::Ready(Some(item)) => {
                         let item = item?;
                         let at = if let Item::Event(event) = &item { event.at() } else { 0 };
-                        self.merge.push(stream, at, now, item);
+                        if self.parted.get_mut(&stream).is_none_or(|parts| parts.admits(&item, part)) {
+                            self.merge.push(input, at, now, item);
+                        }
                         some = true;
                     }
                 }
+            }
+        }
+        for (input, Input { stream, part }) in self.inputs.iter().enumerate() {
+            if let Some(parts) =
+                self.parted.get(stream).filter(|parts| parts.is_at_end(&self.streams[*stream], *part))
+            {
+                self.merge.shown_until(input, parts.latest + 1);
             }
         }
         some |= ended > self.ended;

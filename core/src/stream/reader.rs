@@ -20,10 +20,10 @@ use super::{Bookmark, PartedReader, Stream};
 /// It prefetches up to about 500 events. If you drop it, nothing is lost: [`Reader::position`] is the
 /// position of the last event that it has returned. An idle reader costs nothing.
 #[derive(Debug)]
-pub struct Reader(Source);
+pub struct Reader(pub(super) Source);
 
 #[derive(Debug)]
-enum Source {
+pub(super) enum Source {
     Log(LogReader),
     Parts(PartedReader),
 }

@@ -124,7 +124,7 @@ fn limits_and_keys_hold_and_no_part_starves() {
     let seeds = std::env::var("PONOS_PARTS_SEEDS").map_or(1, |count| count.parse().unwrap());
     for seed in 1..=seeds {
         stage_on(Cluster, seed, 4, &faults(&mut Chance::new(seed)), async |net| {
-            run_under_faults(net, seed).await
+            run_under_faults(net, seed).await;
         });
     }
 }
@@ -160,6 +160,10 @@ async fn outlast_outage(net: Net) {
     fill(&in_part(&pool, 3), "unserved", 2, 1).await;
     let queued = TaskFilter::default().state(TaskState::Queued);
     assert_eq!(in_part(&pool, 3).find(&queued, 99).await.unwrap().tasks.len(), 2);
+    fill(&in_part(&pool, 3), "few", 4, 60_000).await;
+    let fifth = in_part(&pool, 3).enqueue("few", "1").await.unwrap();
+    sleep(ms(1_000)).await;
+    assert!(fifth.why().await.unwrap().reason.contains("is missing, and keeps its share"));
     let refused_change = pool.limit(&few, running(1)).await.unwrap_err();
     assert!(!refused_change.maybe_applied());
     for error in [refused_change, pool.counts().await.unwrap_err(), pool.find(&queued, 1).await.unwrap_err()]

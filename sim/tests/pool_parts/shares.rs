@@ -86,6 +86,28 @@ fn a_limited_kind_goes_on_beside_a_backlog_that_fills_the_worker() {
 }
 
 #[test]
+fn tenants_share_a_limit_by_their_weights_and_paused_ones_take_nothing() {
+    for most in [1, 5] {
+        stage_on(Cluster, 1, 1, &[], async |net| {
+            let (_client, pool) = open(&net, 0, PART_COUNT).await;
+            pool.limit(&Whose::Kind("few".to_owned()), running(most)).await.unwrap();
+            for part in 0..PART_COUNT {
+                let limit =
+                    Limit { weight: if part == 0 { 4 } else { 1 }, paused: part > 1, ..Limit::default() };
+                pool.limit(&Whose::Tenant(tenants_in(part).next().unwrap()), limit).await.unwrap();
+                fill(&in_part(&pool, part), "few", 300, 500).await;
+            }
+            let runs = Runs::default();
+            let _worker = runs.work(&pool, 0, 10).await;
+            sleep(ms(30_000)).await;
+            let [heavy, light, ..] = runs.by_part(|_| true);
+            assert!(heavy + light >= 53 * most as usize, "{heavy} and {light}");
+            assert!((2 * light..5 * light).contains(&heavy), "{heavy} and {light}");
+        });
+    }
+}
+
+#[test]
 fn concurrent_callers_fill_a_queue_exactly() {
     stage_on(Cluster, 1, 3, &[], async |net| {
         let clients = join_all((0..3).map(|client| open(&net, client, PART_COUNT))).await;
@@ -119,7 +141,8 @@ fn retries_in_one_part_fill_the_queue_for_all() {
 
 #[test]
 fn sixteen_parts_need_few_more_script_calls_than_one() {
-    for task_ms in [0, 40] {
+    // Tasks that take time end one by one, and the ends of two parts cannot share a call.
+    for (task_ms, tasks, most_percent) in [(0, 100, 160), (40, 25, 200)] {
         let [one, sixteen] = [1, 16].map(|parts| {
             let asked = record_on(Cluster, 1, &[], async |net| {
                 let (_client, pool) = open(&net, 0, parts).await;
@@ -127,7 +150,7 @@ fn sixteen_parts_need_few_more_script_calls_than_one() {
                     fill(
                         &pool.for_tenant(&tenant.to_string()),
                         "plain",
-                        100,
+                        tasks,
                         task_ms + tenant % (task_ms + 1),
                     )
                     .await;
@@ -139,6 +162,6 @@ fn sixteen_parts_need_few_more_script_calls_than_one() {
             });
             asked.iter().filter(|asked| asked.words[0].eq_ignore_ascii_case(b"EVALSHA")).count()
         });
-        assert!(sixteen * 10 <= one * 16, "{task_ms} ms: {sixteen} calls against {one}");
+        assert!(sixteen * 100 <= one * most_percent, "{task_ms} ms: {sixteen} calls against {one}");
     }
 }

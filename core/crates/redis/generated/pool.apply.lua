@@ -1701,7 +1701,7 @@ function machine.flush_counts()
 end
 --@pool/modules.lua:42
 end,
-function() local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local first = exports[12] local account = exports[27] local queue = exports[33] local turn_of = exports[67] local blocked = exports[82] local hold = exports[85] local stamp = exports[104] local machine = exports[106] -- luacheck: ignore 211
+function() local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local first = exports[12] local account = exports[27] local queue = exports[33] local turn_of = exports[67] local blocked = exports[82] local hold = exports[85] local byte = exports[90] local stamp = exports[104] local machine = exports[106] -- luacheck: ignore 211
 --@pool/turns.lua:3
 local function blocking(class)
   if account('p').paused then return 'p', 2251799813685248 end
@@ -1716,6 +1716,8 @@ function machine.front(class)
     local turn, tenant, entry = first(class.turns)
     if turn then
       local limit, time = blocking(class)
+      local is_grant = limit and byte(account(limit).limit or '', -1) == 255
+      if is_grant and blocked(account('t' .. tenant)) then limit = nil end
       if limit then return hold(limit, time, turn, class.key) end
       if effort <= 0 then return turn, tenant end
       time = blocked(account('t' .. tenant))

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use ponos_base::url::{EngineUrl, RedisUrl};
 use ponos_model::error::{Error, ErrorCode, ErrorKind, Result};
 use ponos_model::format::Unreadable;
+use ponos_model::stream::directory::Directory;
 
 use super::resp::Value;
 use super::room;
@@ -170,6 +171,9 @@ impl Refusal {
     pub(super) fn error(&self, server: &str) -> Error {
         if let Some(unreadable) = self.unreadable() {
             return unreadable.error("the stored data");
+        }
+        if let Some(directory) = self.0.strip_prefix("PONOSCODEC ").and_then(Directory::decode) {
+            return directory.error();
         }
         let error = match self.class() {
             Some(class) => {

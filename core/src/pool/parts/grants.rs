@@ -3,6 +3,7 @@
 //! No client is in charge. A limit is balanced by the program that sets it, by a worker of a part that it blocks, and by a caller
 //! that finds a queue full.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,6 +12,7 @@ use futures_util::future::join_all;
 use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
+use ponos_model::parts::Part;
 use ponos_pool_model::pool::command::Command;
 use ponos_pool_model::pool::keys::{self, Key};
 use ponos_pool_model::pool::parts::balance::{Reading, Survey, Writes};
@@ -45,7 +47,7 @@ impl Shared {
             account: account.and_then(Account::decode).unwrap_or_default(),
             ledger: records[0].clone().unwrap_or_default(),
             is_blocked: records[1].clone().and_then(Demand::decode).is_some_and(|demand| demand.is_blocked),
-            arriving: 0,
+            ..Reading::default()
         };
         Ok(accounts.into_iter().zip(records.chunks(2)).map(reading).collect())
     }
@@ -58,7 +60,10 @@ impl Shared {
         limits.retain(|limit| {
             limit.bounds.as_ref().is_some_and(|bounds| limit.account.waiting + tasks as u64 > bounds.waiting)
         });
-        parts.balance(own, limits.into_iter().map(|limit| limit.name).collect(), tasks).await.map(drop)
+        parts
+            .balance(own, limits.into_iter().map(|limit| limit.name).collect(), tasks, &BTreeMap::new())
+            .await
+            .map(drop)
     }
 
     /// Adds the tasks that the same limits count in the other parts.
@@ -71,6 +76,8 @@ impl Shared {
         for limit in limits.iter_mut().filter(|limit| limit.bounds.is_some() && parts.is_divided(&limit.name))
         {
             let mut survey = parts.survey_from(own, std::slice::from_ref(&limit.name)).await?.swap_remove(0);
+            let missing = survey.parts.iter().position(Option::is_none);
+            limit.missing_part = missing.map(|index| Part { index, count: survey.parts.len() });
             survey.parts.remove(own);
             for reading in survey.parts.iter().flatten() {
                 limit.elsewhere.running += reading.account.running;
@@ -130,13 +137,14 @@ impl Parts {
         errors.find(|error| error.kind() != ErrorKind::Conflict).map_or(Ok(()), Err)
     }
 
-    /// Balances limits on behalf of one part, to which `arriving` tasks are about to be added.
+    /// Balances limits on behalf of one part, to which `arriving` tasks are about to be added. `weights` has its new weights by limit.
     #[boxed]
     pub(in crate::pool) async fn balance(
         &self,
         own: usize,
         mut names: Vec<Key>,
         arriving: usize,
+        weights: &BTreeMap<Key, u64>,
     ) -> Result<Balanced> {
         let mut outcome = Balanced { has_room: true, has_changed_own: false };
         for _ in 0..MAX_ROUNDS {
@@ -144,6 +152,7 @@ impl Parts {
             for mut survey in self.survey_from(own, &std::mem::take(&mut names)).await? {
                 if let Some(reading) = &mut survey.parts[own] {
                     reading.arriving = arriving as u64;
+                    reading.weight = weights.get(&survey.name[..]).copied();
                 }
                 outcome.has_room &= survey.has_room();
                 let next = survey.balance();
@@ -202,7 +211,7 @@ impl Pool {
                     continue;
                 }
                 let limits = parts.limits_of(&self.template(new, false).spec);
-                let balanced = parts.balance(own, limits, new.payloads.len()).await;
+                let balanced = parts.balance(own, limits, new.payloads.len(), &BTreeMap::new()).await;
                 let balanced = balanced.map_err(|error| error.with_maybe_applied(refusal.maybe_applied()))?;
                 if !balanced.has_room {
                     return Err(refusal);

@@ -36,9 +36,7 @@ fn home<'a>(directory: &Directory, options: &'a TaskOptions) -> Option<Home<'a>>
 
 fn apart(directory: &Directory, tasks: &str) -> Error {
     let remedy = if directory.spreads_tenants { "the same tenant and key" } else { "the same tenant" };
-    Error::invalid(format!(
-        "{tasks} cannot be joined across parts: give them {remedy}, or let a task without key, unique name and task_id follow one other"
-    ))
+    Error::invalid(format!("{tasks} cannot be joined across parts: give them {remedy}"))
 }
 
 impl Pool {
@@ -205,7 +203,7 @@ impl Whole<'_> {
             let record = part.shared.get(std::slice::from_ref(key)).await?.pop().flatten();
             Ok(record.map(|record| (part, record)))
         };
-        first_found(self.members(None).into_iter().map(look).collect()).await
+        first_found(&mut self.members(None).into_iter().map(look).collect()).await
     }
 
     #[boxed]

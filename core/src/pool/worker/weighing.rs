@@ -1,4 +1,4 @@
-//! The weight of a part in a worker's rota. Without it, a tenant that is alone in its part would get as much as all tenants of another.
+//! The weight of a part in a worker's rota, and in the division of a limit. Without it, a tenant that is alone in its part would get as much as all tenants of another.
 
 use std::collections::BTreeSet;
 
@@ -14,15 +14,34 @@ use super::runner::Runner;
 
 /// The shares of further tenants are estimated from those of this many.
 const SAMPLED_TURNS: usize = 500;
+const SAMPLED_CLASSES: usize = 8;
 
 impl Runner {
     /// The sum of the shares of the tenants that have a ready task for this worker.
     #[boxed]
     pub(super) async fn waiting_shares(&self, worker: WorkerId) -> Result<u64> {
+        self.shares_in(self.turn_prefixes(worker).await?).await
+    }
+
+    /// The same for the tenants that the limit of a kind blocks.
+    #[boxed]
+    pub(super) async fn blocked_shares(&self, limit: &[u8]) -> Result<u64> {
+        let prefix = keys::holds(limit);
+        let turns_of = |hold: &Key| {
+            let (_, subject) = keys::split(&prefix, hold);
+            let class = Class::parse(subject)?;
+            let class = if class.is_merged() { Class::parse(&subject[class.key.len()..])? } else { class };
+            Some(keys::turns(&class.key))
+        };
+        let holds = self.pool.shared.range(&prefix, &prefix, SAMPLED_CLASSES).await?;
+        self.shares_in(holds.iter().filter_map(turns_of).collect()).await
+    }
+
+    async fn shares_in(&self, turn_prefixes: Vec<Key>) -> Result<u64> {
         let shared = &self.pool.shared;
         let mut tenants = BTreeSet::new();
         let mut most_turns = 0;
-        for prefix in self.turn_prefixes(worker).await? {
+        for prefix in turn_prefixes {
             let turns = shared.range(&prefix, &prefix, SAMPLED_TURNS).await?;
             tenants.extend(turns.iter().map(|turn| keys::tenant_limit(keys::split(&prefix, turn).1)));
             if turns.len() == SAMPLED_TURNS {

@@ -10,6 +10,7 @@ mod groups;
 mod identity;
 mod info;
 mod lazy_link;
+mod merging;
 mod opening;
 mod pages;
 mod publish;
@@ -20,6 +21,7 @@ mod sink;
 mod starts;
 
 pub(crate) use directory::DirectoryLink;
+pub(super) use merging::MergedParts;
 pub(crate) use opening::Opened;
 pub(super) use reader::PartedReader;
 pub(super) use serving::PartedServing;

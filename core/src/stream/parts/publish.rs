@@ -101,9 +101,10 @@ impl Parted {
         let index = part.shared.part_index();
         self.set.set_missing(index, outcome.as_ref().is_err_and(|error| error.is_outage()));
         let published = outcome.map_err(|error| part.shared.explain(error))?;
-        if self.set.take_new_generation(index) {
+        if self.set.has_new_generation(index) {
             self.after_creation().await?;
         }
+        self.set.check_current().map_err(|error| error.with_maybe_applied(true))?;
         Ok(published)
     }
 
@@ -112,12 +113,13 @@ impl Parted {
     pub(super) async fn after_creation(&self) -> Result<()> {
         let completing = async {
             self.set.verify().await?;
-            self.begin_together().await
+            time::within(time::after(SHARD_PATIENCE), "creating the parts", self.begin_together()).await
         };
-        if let Err(error) = time::within(time::after(SHARD_PATIENCE), "creating the parts", completing).await
-        {
+        if let Err(error) = completing.await {
             tracing::debug!(stream = self.set.link.id.name, %error, "the directory is checked again later");
         }
+        // Only now, because concurrent writes have to wait for the check too.
+        self.set.confirm_existing_parts();
         self.set.check_current().map_err(|error| error.with_maybe_applied(true))
     }
 

@@ -1,6 +1,7 @@
 //! A reader of all parts. Of the events that have arrived it gives the oldest, and it never waits for a quiet or missing part.
 
 use std::future::poll_fn;
+use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use futures_util::future::{BoxFuture, FutureExt};
@@ -26,7 +27,7 @@ pub(in crate::stream) struct PartedReader {
     positions: Vec<EventId>,
     deletions: Deletions,
     /// They open the readers of missing parts.
-    _tasks: Tasks,
+    tasks: Arc<Tasks>,
 }
 
 enum Slot {
@@ -83,7 +84,7 @@ impl Parted {
             slots: Mutex::new(slots),
             positions,
             deletions,
-            _tasks: tasks,
+            tasks: Arc::new(tasks),
         })
     }
 
@@ -143,6 +144,21 @@ impl Slot {
 }
 
 impl PartedReader {
+    /// One reader for each part, with the number of the event behind which it begins.
+    pub(super) fn split(self) -> Vec<(Self, u64)> {
+        let single = |(slot, position): (Slot, EventId)| {
+            let reader = Self {
+                whole: self.whole.clone(),
+                slots: Mutex::new(vec![slot]),
+                positions: vec![position],
+                deletions: Deletions::default(),
+                tasks: self.tasks.clone(),
+            };
+            (reader, position.seq)
+        };
+        self.slots.into_inner().into_iter().zip(self.positions).map(single).collect()
+    }
+
     pub(in crate::stream) async fn ready(&mut self) -> Result<bool> {
         poll_fn(|context| self.poll_ready(context)).await
     }

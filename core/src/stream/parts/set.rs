@@ -145,22 +145,26 @@ impl PartSet {
 
     /// To be called when the directory has just been read.
     pub(super) fn confirm_existing_parts(&self) {
-        for index in 0..self.parts.len() {
-            self.take_new_generation(index);
+        for part in &self.parts {
+            part.confirmed_generation.store(part.anchor.tracker.reading().generation, Relaxed);
         }
     }
 
-    /// Whether a part has begun a generation. Only the first caller is told.
-    pub(super) fn take_new_generation(&self, index: usize) -> bool {
+    /// Whether a part has begun a generation since then.
+    pub(super) fn has_new_generation(&self, index: usize) -> bool {
         let part = &self.parts[index];
-        let generation = part.anchor.tracker.reading().generation;
-        part.confirmed_generation.swap(generation, Relaxed) != generation
+        part.confirmed_generation.load(Relaxed) != part.anchor.tracker.reading().generation
     }
 
     /// Reads the directory, and writes it again if a part exists without it.
     #[boxed]
     pub(super) async fn verify(&self) -> Result<()> {
-        let found = match self.link.read().await? {
+        let stored = tokio::select! {
+            biased;
+            stored = self.link.read() => stored?,
+            copy = self.link.copy_after_silence() => Some(copy),
+        };
+        let found = match stored {
             Some(found) => found,
             None if self.needs_directory().await => self.link.establish(&self.directory).await?,
             None => return Ok(()),
@@ -183,7 +187,7 @@ impl PartSet {
         let found = link.establish(&self.directory).await?;
         link.check(&found, &self.directory).map_err(|error| {
             Error::invalid(format!(
-                "a dead-letter stream needs the parts and the codec of its source: {}",
+                "a dead-letter stream needs the parts and the codec of its source, so destroy it and open it with those: {}",
                 error.message()
             ))
         })

@@ -94,8 +94,7 @@ impl Parted {
             );
             sink.joins.spawn(joining);
         }
-        if self.set.take_new_generation(present[0].shared.part_index()) {
-            self.set.confirm_existing_parts();
+        if self.set.has_new_generation(present[0].shared.part_index()) {
             self.after_creation().await?;
         }
         Ok(sink)

@@ -4,6 +4,7 @@ mod runs;
 
 use ponos_model::error::{excerpt, quoted};
 use ponos_model::map::value::Deadline;
+use ponos_model::parts::Part;
 use ponos_model::why::{WaitCause, Why, rounded};
 use smol_str::SmolStr;
 
@@ -22,6 +23,8 @@ use super::{NEVER, WorkerId, keys};
 pub struct LimitFacts {
     /// The tasks that it counts in the other parts of the pool, if they were read.
     pub elsewhere: Account,
+    /// One of those parts that does not answer.
+    pub missing_part: Option<Part>,
     /// Its name in the store.
     pub name: keys::Key,
     /// The limit as it was set.
@@ -398,7 +401,15 @@ impl LimitFacts {
 
     fn why(&self, cause: WaitCause, reason: String, remedy: String) -> Why {
         let subject = self.parts().map_or_else(|| "pool".to_owned(), |(noun, name)| format!("{noun}:{name}"));
-        Why::new(cause, reason, remedy).about(subject)
+        let why = match self.missing_part.filter(|_| cause != WaitCause::Paused) {
+            Some(part) => Why::new(
+                cause,
+                format!("{reason}; {part} is missing, and keeps its share of that limit"),
+                "bring the shard of that part back",
+            ),
+            None => Why::new(cause, reason, remedy),
+        };
+        why.about(subject)
     }
 
     fn if_paused(&self) -> Option<Why> {

@@ -13,6 +13,8 @@ function machine.front(class)
     local turn, tenant, entry = first(class.turns)
     if turn then
       local limit, time = blocking(class)
+      local is_grant = limit and byte(account(limit).limit or '', -1) == <GRANT_MARK>
+      if is_grant and blocked(account('<Key.TENANT_LIMIT>' .. tenant)) then limit = nil end
       if limit then return hold(limit, time, turn, class.key) end
       if effort <= 0 then return turn, tenant end
       time = blocked(account('<Key.TENANT_LIMIT>' .. tenant))

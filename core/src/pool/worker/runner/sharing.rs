@@ -1,15 +1,16 @@
 //! A worker in a pool with parts: its runners share its room by a [`Rota`], and each balances the grants that block its part.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::join_all;
 use parking_lot::Mutex;
 use ponos_base::time::{self, Instant};
 use ponos_model::error::Result;
 use ponos_pool_model::pool::WorkerId;
-use ponos_pool_model::pool::keys::Key;
+use ponos_pool_model::pool::keys::{self, Key};
 use ponos_pool_model::pool::parts::rota::Rota;
 
 use super::{Runner, State};
@@ -39,6 +40,8 @@ pub(in crate::pool::worker) struct Share {
     batch: Option<(Instant, usize)>,
     /// The limits that it has to balance next; absent while it balances none.
     unbalanced: Option<BTreeSet<Key>>,
+    /// When each limit that it has lately balanced is weighed next.
+    next_weighings: BTreeMap<Key, Instant>,
 }
 
 impl Share {
@@ -190,13 +193,35 @@ impl Runner {
             return Ok(());
         };
         while let Some(limits) = self.take_unbalanced() {
-            match parts.balance(self.index, limits, 0).await {
+            let weights = self.weigh(&limits).await;
+            match parts.balance(self.index, limits, 0, &weights).await {
                 Ok(balanced) if balanced.has_changed_own => sharing.rota.lock().favour(self.index),
                 Ok(_) => {}
                 Err(error) => self.report(&error),
             }
         }
         Ok(())
+    }
+
+    /// The weights that are due. A limit that blocks only briefly is never weighed.
+    async fn weigh(&self, limits: &[Key]) -> BTreeMap<Key, u64> {
+        let now = time::awake();
+        let mut due = Vec::new();
+        {
+            let weighings = &mut self.state.lock().share.next_weighings;
+            weighings.retain(|_, next| now < *next + LONGEST_WEIGHING_PAUSE);
+            for limit in limits.iter().filter(|limit| limit.starts_with(&keys::kind_limit(""))) {
+                let next = weighings.entry(limit.clone()).or_insert(now + FIRST_WEIGHING_PAUSE);
+                if *next <= now {
+                    *next = now + LONGEST_WEIGHING_PAUSE;
+                    due.push(limit.clone());
+                }
+            }
+        }
+        let weights = join_all(due.iter().map(|limit| self.blocked_shares(limit))).await;
+        let known =
+            |(limit, weight): (Key, Result<u64>)| Some((limit, weight.ok().filter(|weight| *weight > 0)?));
+        due.into_iter().zip(weights).filter_map(known).collect()
     }
 
     fn take_unbalanced(&self) -> Option<Vec<Key>> {

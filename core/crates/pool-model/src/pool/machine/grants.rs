@@ -25,7 +25,7 @@ impl Machine<'_> {
         self.set_limit(&grant.name, &grant.row)
     }
 
-    fn pace(&self, name: &[u8]) -> Option<Pace> {
+    pub(super) fn pace(&self, name: &[u8]) -> Option<Pace> {
         Pace::of_row(&self.store.get(Table::Limits, name)?)
     }
 

@@ -40,7 +40,11 @@ impl Machine<'_> {
                 }
                 continue;
             };
-            if let Some((limit, until)) = self.blocking(class) {
+            // A grant would be of no use to a tenant that is blocked itself.
+            let waits_for = |limit: &Key| {
+                self.pace(limit).is_none() || self.blocked(&keys::tenant_limit(&name)).is_none()
+            };
+            if let Some((limit, until)) = self.blocking(class).filter(|(limit, _)| waits_for(limit)) {
                 self.hold(&limit, until, turn, &class.key);
                 return None;
             }

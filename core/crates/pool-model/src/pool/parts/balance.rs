@@ -1,7 +1,7 @@
 //! Balancing of [grants](super::grant): from a reading of the parts to the next write for each.
 //!
 //! Guarantees: the grants of a limit never add up to more than the limit, however old a reading is and however many clients balance
-//! at once. Parts that are blocked get equal shares to within a unit, and take turns if there are fewer units than such parts.
+//! at once. Parts that are blocked get shares by their weights, to within a unit, and take turns if there are fewer units than such parts.
 //! Relies on: a write is refused if the ledger has changed, and an account is read before its ledger.
 
 mod targets;
@@ -33,6 +33,8 @@ pub struct Reading {
     pub is_blocked: bool,
     /// The number of tasks that the caller wants to add there.
     pub arriving: u64,
+    /// A new value for [`Ledger::weight`], if the caller has read one.
+    pub weight: Option<u64>,
 }
 
 /// The state of one limit in all parts.
@@ -63,6 +65,8 @@ struct Draft<'a> {
     next: u64,
     /// The time for which it may keep a scarce unit.
     turn: u64,
+    /// The same while it keeps starting tasks, which grows with its weight.
+    busy_turn: u64,
 }
 
 impl Survey {
@@ -120,6 +124,7 @@ impl Survey {
         let mut drafts: Vec<_> = drafts.collect();
         receive(&mut drafts, self.now);
         if !self.issue(&whole, &mut drafts) {
+            targets::stretch_turns(&mut drafts);
             let targets = targets::of(&whole, &drafts, self.now);
             give(&mut drafts, &targets);
         }
@@ -142,7 +147,7 @@ impl Survey {
         let empty = Ledger { version, limit, ..Ledger::default() };
         let mut writes = Vec::new();
         for (index, reading, ledger) in self.ledgers() {
-            if ledger.map_or(whole.is_some(), |ledger| ledger.edition() != *edition) {
+            if ledger.map_or_else(|| whole.is_some(), |ledger| ledger.edition() != *edition) {
                 let row = whole.as_ref().map(|whole| whole.row(&empty, index, self.parts.len()));
                 writes.push((
                     index,
@@ -176,9 +181,10 @@ impl Survey {
             index,
             reading,
             before: ledger.clone(),
-            ledger,
+            ledger: Ledger { weight: reading.weight.unwrap_or(ledger.weight), ..ledger },
             next_ceiling: next,
             next,
+            busy_turn: 0,
             turn: MIN_TURN_MICROS.max(DELAYS_PER_TURN * self.delay),
         }
     }

@@ -182,6 +182,17 @@ fn the_parts_that_wait_share_the_whole_limit() {
 }
 
 #[test]
+fn a_part_with_more_tenants_gets_more_of_a_limit() {
+    for limit in [running(1), running(12), rate(20, 1), rate(120, 60)] {
+        let mut world = World::new(limit, [100_000, 100_000, 100_000, 0, 0]);
+        world.parts[0].reading.weight = Some(4);
+        let starts = world.run(25);
+        let percent = 100 * starts[0] / starts.iter().sum::<usize>();
+        assert!((60..=72).contains(&percent), "{limit:?}: {starts:?}");
+    }
+}
+
+#[test]
 fn a_long_task_keeps_only_its_own_permit() {
     let mut world = World::new(running(2), [1, 0, 0, 0, 0]);
     world.parts[0].task_micros = 1 << 40;

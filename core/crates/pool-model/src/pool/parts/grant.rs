@@ -51,6 +51,8 @@ structs! {
         pub first_next: u64,
         /// When the burst of the units that it has given away is full again, in microseconds.
         pub given_next: u64,
+        /// The sum of the shares of the tenants that it has last blocked; 0 if that is not known.
+        pub weight: u64,
         /// See [`Pace::is_contended`].
         pub is_contended: bool,
         /// Its transfers with each part that it has had any with.

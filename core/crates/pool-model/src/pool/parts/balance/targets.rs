@@ -21,6 +21,18 @@ enum Rank {
     Yielding,
 }
 
+/// The turn of a heavy part is longer than that of the lightest by at most this factor.
+const MAX_TURN_FACTOR: u64 = 8;
+
+pub(super) fn stretch_turns(drafts: &mut [Draft<'_>]) {
+    let blocked = drafts.iter().filter(|draft| draft.reading.is_blocked);
+    let lightest = blocked.map(Draft::weight).min().unwrap_or(1);
+    for draft in drafts {
+        draft.busy_turn = (draft.turn.saturating_mul(draft.weight()) / lightest)
+            .clamp(draft.turn, MAX_TURN_FACTOR * draft.turn);
+    }
+}
+
 /// The targets, in the order of the drafts.
 pub(super) fn of(whole: &Whole, drafts: &[Draft<'_>], now: u64) -> Vec<Units> {
     let mut order: Vec<usize> = (0..drafts.len()).collect();
@@ -33,7 +45,7 @@ pub(super) fn of(whole: &Whole, drafts: &[Draft<'_>], now: u64) -> Vec<Units> {
         let served = served(whole, &ranked, now);
         shares[RUNNING] = permits(&ranked, &held[RUNNING], &served);
         let wants = ranked.iter().zip(&served).map(|(draft, is_served)| draft.wanted_rate(*is_served, now));
-        shares[RATE] = divide(&held[RATE], &wants.collect::<Vec<_>>(), &served);
+        shares[RATE] = divide(&ranked, &held[RATE], &wants.collect::<Vec<_>>(), &served);
     }
     if whole.units[WAITING].is_some() {
         shares[WAITING] = places_in_queue(&ranked, &held[WAITING]);
@@ -65,7 +77,7 @@ fn served(whole: &Whole, ranked: &[&Draft<'_>], now: u64) -> Vec<bool> {
 fn permits(ranked: &[&Draft<'_>], held: &[u64], served: &[bool]) -> Vec<u64> {
     let wants = ranked.iter().zip(served).map(|(draft, is_served)| draft.wanted_permits(*is_served));
     let mut wants: Vec<_> = wants.collect();
-    let fair = divide(held, &wants, served);
+    let fair = divide(ranked, held, &wants, served);
     // A task that should make way may run for days. So the other parts share the remaining permits meanwhile.
     let is_pinned = |rank: usize| ranked[rank].is_yielding() && ranked[rank].used(RUNNING) > fair[rank];
     let mut movable = held.to_vec();
@@ -73,7 +85,7 @@ fn permits(ranked: &[&Draft<'_>], held: &[u64], served: &[bool]) -> Vec<u64> {
         movable[rank] = held[rank].saturating_sub(ranked[rank].used(RUNNING));
         wants[rank] = 0;
     }
-    let shares = divide(&movable, &wants, served);
+    let shares = divide(ranked, &movable, &wants, served);
     (0..ranked.len()).map(|rank| if is_pinned(rank) { fair[rank] } else { shares[rank] }).collect()
 }
 
@@ -84,20 +96,43 @@ fn places_in_queue(ranked: &[&Draft<'_>], held: &[u64]) -> Vec<u64> {
         // The arriving tasks are refused. Unused places go to the parts that have more tasks than places.
         ranked.iter().map(|draft| draft.used(WAITING)).collect()
     } else if short.contains(&true) {
-        divide(held, &wants, &short)
+        divide(ranked, held, &wants, &short)
     } else {
         held.to_vec()
     }
 }
 
 /// Meets the wants as far as it can. The parts that are `growing` get half of the rest, and the other half stays where it is.
-fn divide(held: &[u64], wants: &[u64], growing: &[bool]) -> Vec<u64> {
+fn divide(ranked: &[&Draft<'_>], held: &[u64], wants: &[u64], growing: &[bool]) -> Vec<u64> {
     let all: u64 = held.iter().sum();
     let mut shares = vec![0; held.len()];
-    let rest = fill(&mut shares, wants, all);
+    // One unit for each comes first, so that no part starves.
+    let rest = fill(&mut shares, &Vec::from_iter(wants.iter().map(|want| (*want).min(1))), all);
+    let weighted = by_weight(ranked, wants, all);
+    let rest = fill(&mut shares, &weighted, rest);
+    let rest = fill(&mut shares, wants, rest);
     let headroom: Vec<_> = growing.iter().map(|is_growing| if *is_growing { all } else { 0 }).collect();
     let unwanted = fill(&mut shares, &headroom, rest / 2);
     fill(&mut shares, held, rest.div_ceil(2) + unwanted);
+    shares
+}
+
+/// Shares in proportion to the weights, rounded down. A part that wants less leaves the rest to the others.
+fn by_weight(ranked: &[&Draft<'_>], wants: &[u64], mut amount: u64) -> Vec<u64> {
+    let weight = |rank: usize| u128::from(ranked[rank].weight());
+    let mut order: Vec<usize> = (0..wants.len()).collect();
+    order.sort_by(|one, other| {
+        (u128::from(wants[*one]) * weight(*other)).cmp(&(u128::from(wants[*other]) * weight(*one)))
+    });
+    let mut weights: u128 = order.iter().copied().map(weight).sum();
+    let mut shares = vec![0; wants.len()];
+    for rank in order {
+        shares[rank] = wants[rank].min((u128::from(amount) * weight(rank) / weights) as u64);
+        if shares[rank] == wants[rank] {
+            amount -= shares[rank];
+            weights -= weight(rank);
+        }
+    }
     shares
 }
 
@@ -118,6 +153,10 @@ fn fill(shares: &mut [u64], caps: &[u64], mut amount: u64) -> u64 {
 }
 
 impl Draft<'_> {
+    fn weight(&self) -> u64 {
+        self.ledger.weight.max(1)
+    }
+
     const fn is_yielding(&self) -> bool {
         self.used(RUNNING) > self.before.permits
     }
@@ -140,7 +179,7 @@ impl Draft<'_> {
             Rank::Yielding
         } else if !can_start && self.reading.is_blocked {
             Rank::WaitingSince(since)
-        } else if (can_start && now < since + self.turn) || self.has_unused_turn(whole, now) {
+        } else if (can_start && now < since + self.busy_turn) || self.has_unused_turn(whole, now) {
             Rank::InTurn
         } else {
             Rank::HoldingFor(now.saturating_sub(since))
