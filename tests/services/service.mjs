@@ -18,15 +18,26 @@ const pool = await shop.pool("jobs", { leaseMs: LEASE });
 const hasParts = name.endsWith("parts");
 const note = async (key) => void (await counts.set(Buffer.from(key).toString(), Buffer.from("1")));
 const count = (key) => new Step().map(counts.txn().incr(Buffer.from(key).toString()));
-await stream.serve("group", (event) => (hasParts ? note(event.payload) : event.ackWith(count(event.payload))), {
-  from: "first",
-  leaseMs: LEASE,
-  backoffMs: [PAUSE],
+await stream.serve(
+  "group",
+  (event) => (hasParts ? note(event.payload) : event.ackWith(count(event.payload))),
+  {
+    from: "first",
+    leaseMs: LEASE,
+    backoffMs: [PAUSE],
+  },
+);
+await pool.work({
+  count: (job) => (hasParts ? note(job.payload) : job.doneWith(Buffer.of(), count(job.payload))),
 });
-await pool.work({ count: (job) => (hasParts ? note(job.payload) : job.doneWith(Buffer.of(), count(job.payload))) });
 
 const calls = {
-  task: (key) => pool.enqueue("count", Buffer.from(key), { tenant: hasParts ? key : "", retries: 100, retryAfterMs: PAUSE }),
+  task: (key) =>
+    pool.enqueue("count", Buffer.from(key), {
+      tenant: hasParts ? key : "",
+      retries: 100,
+      retryAfterMs: PAUSE,
+    }),
   event: (key) => stream.publish("count", Buffer.from(key), { key }),
   write: (key) => counts.incr(key),
 };

@@ -20,7 +20,13 @@ const ONE_SHARD: &str = "busiest parts=1 shards=1";
 
 /// The rows of the table.
 pub(crate) const BARS: &[Bar] = &[
-    time("the busiest of four shards, for a task", "busiest parts=4 shards=4", ONE_SHARD, "ns_per_op", 0.33),
+    time(
+        "the busiest of four shards, for a task",
+        "busiest parts=4 shards=4",
+        ONE_SHARD,
+        "ns_per_op",
+        1.0 / 3.0,
+    ),
     capacity("capacity on four shards", "busiest parts=4 shards=4", ONE_SHARD, 3.5),
     capacity("capacity on four shards, with two parts on each", "busiest parts=8 shards=4", ONE_SHARD, 3.5),
     capacity("capacity on eight shards", "busiest parts=8 shards=8", ONE_SHARD, 6.5),

@@ -11,7 +11,7 @@ const TURN_MS: u64 = 100;
 const FILLS_PER_TURN: usize = 4;
 
 /// On slow servers, a turn has time for this many calls.
-const CALLS_PER_TURN: u64 = 8;
+const CALLS_PER_TURN: u64 = 16;
 
 /// The usual time of a call is an average in which the last one has this fraction.
 const CALL_TIME_SMOOTHING: u64 = 8;
@@ -97,6 +97,9 @@ impl Rota {
     pub fn called(&self, room: usize, now: u64) -> impl Iterator<Item = usize> {
         let leader = self.leader(now).filter(|_| room > self.reserved());
         let has_plenty = leader.is_some_and(|leader| self.has_plenty(leader, room));
+        // A backlog waits for the room of a sync under way, because a small claim costs nearly as much as a full one.
+        let is_remnant = self.reserved() > 0 && room < self.reserved() + self.tasks_per_sync;
+        let leader = leader.filter(|leader| !is_remnant || self.parts[*leader].supply != Supply::Backlog);
         (0..self.parts.len()).filter(move |index| {
             let part = &self.parts[*index];
             part.wants_room() && part.reserved == 0 && (has_plenty || leader == Some(*index))
@@ -147,7 +150,7 @@ impl Rota {
         } else if asked > 0 {
             part.supply = Supply::Backlog;
         }
-        if let Some(turn) = &mut self.turn {
+        if let Some(turn) = self.turn.as_mut().filter(|turn| turn.part == index) {
             turn.starts_left = turn.starts_left.saturating_sub(starts);
         }
     }

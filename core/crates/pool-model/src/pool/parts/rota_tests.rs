@@ -61,3 +61,17 @@ fn the_room_of_an_absent_part_goes_to_the_next() {
     rota.release(0, true);
     assert_eq!(rota.called(1, 0).next(), Some(1));
 }
+
+#[test]
+fn a_backlog_is_not_called_for_the_remnant_of_another_sync() {
+    let room = TASKS_PER_SYNC + 5;
+    let mut rota = joined(&[1, 1], room);
+    for index in [0, 1] {
+        rota.settle(index, 1, 1, false);
+    }
+    rota.reserve(0, room, 0);
+    rota.settle(0, TASKS_PER_SYNC, TASKS_PER_SYNC, false);
+    assert_eq!(rota.called(room, 1_000).next(), None);
+    rota.release(0, false);
+    assert_eq!(rota.called(room, 1_000).next(), Some(1));
+}
