@@ -82,6 +82,13 @@ class Database:
         question = "SELECT pid FROM pg_stat_activity WHERE application_name = %s ORDER BY backend_start"
         return [pid for (pid,) in self.rows(question, self.schema)]
 
+    def wait_for_both_sessions(self) -> list[int]:
+        """A listener opens its second session in the background. Only once that is marked can its client find and end it."""
+        marked = """SELECT DISTINCT pid FROM pg_locks JOIN pg_stat_activity USING (pid)
+            WHERE locktype = 'advisory' AND mode = 'ShareLock' AND objsubid = 1 AND application_name = %s"""
+        until(lambda: len(self.rows(marked, self.schema)) == len(self.sessions()) == 2, "two marked sessions")
+        return self.sessions()
+
     def end_sessions(self) -> None:
         for pid in self.sessions():
             self.rows("SELECT pg_terminate_backend(%s, 60000)", pid)

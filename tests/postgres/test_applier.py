@@ -75,8 +75,7 @@ def test_a_client_gives_up_a_session_of_the_server_that_hangs(db):
     with ponos.sync.open(db.url(timeout=None)) as client:
         counts = client.map("counts")
         counts.incr("other")
-        until(lambda: len(db.sessions()) == 2, "the sessions of a listener")
-        frozen = db.sessions()
+        frozen = db.wait_for_both_sessions()
         for pid in frozen:
             os.kill(pid, signal.SIGSTOP)
         try:

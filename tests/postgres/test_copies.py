@@ -50,7 +50,7 @@ def test_a_restore_under_a_running_client_is_reported_and_its_copies_follow(db, 
 def test_a_forked_child_has_its_own_connections_and_leaves_those_of_its_parent_alone(db, start):
     process = start([sys.executable, Path(__file__).with_name("forking.py"), db.url()])
     process.wait_for("opened")
-    sessions = db.sessions()
+    sessions = db.wait_for_both_sessions()
     process.tell()
     assert process.wait_for("counted") == ["7"]
     assert len(process.said("refused")) == 3

@@ -47,7 +47,7 @@ def test_a_client_leaves_a_server_that_has_become_read_only(own_db):
         wait_until_level(standby, db)
         standby.server.promote()
         assert counts.incr("n").value == 2
-        assert len(standby.sessions()) == 2
+        standby.wait_for_both_sessions()
         until(lambda: not db.sessions(), "the end of the old sessions")
         assert metric(client.metrics(), "losses_total") == 0
 

@@ -28,8 +28,8 @@ def test_a_producer_has_one_connection_and_listens_only_once_it_waits_for_a_resu
         until(lambda: len(db.sessions()) == 1, "one session")
         assert db.rows("SELECT FROM ponos.listened") == []
         assert task.result(timeout=HANG_SECONDS) == b"x"
-        pool.enqueue("echo", b"")
-        assert (len(db.sessions()), bool(db.rows("SELECT FROM ponos.listened"))) == (2, True)
+        db.wait_for_both_sessions()
+        until(lambda: pool.enqueue("echo", b"") and db.rows("SELECT FROM ponos.listened"), "a listener")
 
 
 @pytest.mark.usefixtures("client")

@@ -12,17 +12,13 @@ from ponos_testing.processes import ponos_command
 from ponos_testing.waiting import until
 from relay import Relay
 
-MARKED_SESSIONS = """SELECT DISTINCT pid FROM pg_locks JOIN pg_stat_activity USING (pid)
-    WHERE locktype = 'advisory' AND mode = 'ShareLock' AND objsubid = 1 AND application_name = %s"""
-
 
 def test_sessions_that_a_client_has_lost_are_ended(db, endings):
     relay = endings.enter_context(closing(Relay(db.server)))
     with ponos.sync.open(db.url(relay)) as client:
         counts = client.map("counts")
         for count in range(1, 4):
-            # The second login runs in the background, and only a marked session can be found again.
-            until(lambda: len(db.rows(MARKED_SESSIONS, db.schema)) == 2, "two marked sessions")
+            db.wait_for_both_sessions()
             relay.drop_clients()
             assert counts.incr("n").value == count
         assert len(relay.sessions) >= 8
