@@ -364,14 +364,16 @@ impl Traffic {
         };
         let stored = self.store.get(Table::Records, &keys::ledger(&name));
         let [waiting, running, next] = [(); 3].map(|()| if self.one_in(6) { 1 } else { 2 * NEVER });
-        Command::Grant(Grant {
+        let grant = Grant {
             name: name.into(),
             expected: stored.filter(|_| !self.one_in(8)).unwrap_or_default(),
             ceiling: Account { waiting, running, next },
             ledger: self.pick(&["", "first", "second"]).into(),
             row: if self.one_in(6) { Bytes::new() } else { pace.behind(&bounds.encode()) },
             next: self.pick(&[0, 7]),
-        })
+        };
+        // A limit that is removed gets no rate.
+        Command::Grant(Grant { next: if grant.row.is_empty() { 0 } else { grant.next }, ..grant })
     }
 
     fn for_resident(&mut self) -> Command {
