@@ -98,7 +98,7 @@ groups:
         annotations:
           summary: "The group {{ $labels.stream }}/{{ $labels.group }} has given up events"
       - alert: PonosDisconnected
-        expr: ponos_client_up == 0 or ponos_map_stale == 1 or ponos_shards_unreachable > 0 or ponos_part_missing == 1 or up{job="ponos"} == 0
+        expr: ponos_client_up == 0 or ponos_map_stale == 1 or ponos_shards_unreachable > 0 or up{job="ponos"} == 0
         for: 2m
         labels: {severity: page}
         annotations:

@@ -12,6 +12,9 @@ from listing import Enumerated, ToolError
 
 YEAR = 365 * 86_400
 
+#: The scope of the first part of the pool "divided".
+LOST_PART_SCOPE = "divided#0of2~79"
+
 
 class Metrics(Enumerated):
     def names(self) -> Iterator[str]:
@@ -51,6 +54,8 @@ def exposition(client: Any) -> str:
     pool.enqueue("unhandled", b"", tenant="tenant")
     pool.schedule("yearly", "handled", b"", every=YEAR, catch_up="once")
     client.advance(YEAR)
+    client.pool("divided", parts=2)
+    client.destroy_pool("divided", in_scope=LOST_PART_SCOPE)
     with pool.work({"handled": lambda _: None}), orders.serve("group", lambda _: None) as serving:
         orders.publish("topic", b"")
         until(lambda: serving.counts().done and pool.tasks("done", 1))
