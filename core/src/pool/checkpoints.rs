@@ -185,7 +185,8 @@ impl Task {
 
     #[boxed]
     async fn send(&self, name: &str, value: Bytes) -> Result<()> {
-        let (_pass, shared) = (self.enter().await?, &self.shared);
+        let _pass = self.enter().await?;
+        let shared = &self.shared;
         check_name("the name", name)?;
         if name == CANCEL_SIGNAL {
             return Err(Error::invalid(format!(
@@ -232,7 +233,8 @@ impl Task {
     #[boxed]
     pub async fn checkpoints(&self) -> Result<Vec<CheckpointInfo>> {
         let listed = async {
-            let (_pass, shared) = (self.enter().await?, &self.shared);
+            let _pass = self.enter().await?;
+            let shared = &self.shared;
             let task = shared.or_gone(shared.task(&self.id).await?).await?;
             let (summary, mut all) = shared.checkpoints(&task).await?;
             // They are being deleted, a page at a time.

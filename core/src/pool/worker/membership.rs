@@ -136,7 +136,8 @@ impl Runner {
 
     /// A heartbeat is the engine's time, so that a program that only looks can tell which workers live.
     async fn renew(self: Arc<Self>, me: WorkerId) {
-        let (shared, sent) = (&self.pool.shared, self.lease.clock());
+        let shared = &self.pool.shared;
+        let sent = self.lease.clock();
         let beat = {
             let session = &mut self.state.lock().session;
             session.beat = session.beat.max(shared.engine.now()) + 1;

@@ -1,4 +1,4 @@
-//! What an ordinary stream has to know if it is a part: its number, the ids of its events in the whole, and whether it is current.
+//! The identity of a part: its number, the ids of its events in the whole, and whether it is current.
 
 use std::sync::atomic::Ordering::Relaxed;
 

@@ -1,4 +1,4 @@
-//! What an engine provides for exports and imports. Both go in phases, so that one file can span the scopes of several parts.
+//! The engine interface for exports and imports. Both go in phases, so that one file can span the scopes of several parts.
 
 use std::io::Write;
 

@@ -422,7 +422,8 @@ impl LimitFacts {
     }
 
     fn if_full(&self, facts: &Facts) -> Option<Why> {
-        let (name, running) = (self.name(), self.account.running + self.elsewhere.running);
+        let name = self.name();
+        let running = self.account.running + self.elsewhere.running;
         let most = self.limit.running?;
         if running < most {
             return self.if_grant_is_full(most);

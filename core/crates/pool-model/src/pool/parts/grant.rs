@@ -27,7 +27,7 @@ const MAX_UNITS: u64 = u32::MAX as u64;
 /// The tag of the extension field with the [`Pace`], behind a limit.
 const PACE_FIELD_TAG: u8 = 1;
 
-/// A blocked part asks this often at first. Each time all parts are read, so many parts ask less often.
+/// The first polling period of a blocked part. Each poll reads all parts, so the period grows with their number.
 const MIN_ASK_PERIOD_MS: u64 = 100;
 const ASK_PERIOD_PER_PART_MS: u64 = 12;
 /// A slow rate makes it ask less often, but a running task may end at any time.
