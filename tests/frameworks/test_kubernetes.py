@@ -25,6 +25,7 @@ HELD = """
 @app.task
 def held(job):
     import time
+    open("started", "w").close()
     while not os.path.exists("release"):
         time.sleep(0.02)
     return "finished"
@@ -64,7 +65,8 @@ def test_a_worker_passes_its_probes_while_it_drains(own_redis, tmp_path):
         pool = client.pool("mails", codec=ponos.json)
         assert pool.enqueue("send", {"to": "ann"}).result(timeout=HANG_SECONDS) == "sent to ann"
         task = pool.enqueue("held", None)
-        until(lambda: task.info().state == "running")
+        # A worker that closes gives back a claimed task whose handler has not started.
+        until((tmp_path / "started").exists)
         process.send_signal(signal.SIGTERM)
         until(lambda: pool.workers()[0].leaving)
         probe()

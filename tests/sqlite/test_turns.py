@@ -9,9 +9,20 @@ import ponos.sync
 import pytest
 from disk import url_of
 from launch import program
-from ponos_testing.waiting import HANG_SECONDS
+from ponos_testing.waiting import HANG_SECONDS, until
 
 LEASE = 2.0
+
+
+def refusal_of_a_write(client):
+    """The holder is named just before the deadline. If the system delays this process then, it tries again."""
+
+    def attempt():
+        with pytest.raises((ponos.UnavailableError, ponos.TimeoutError)) as raised:
+            client.map("counts", codec=ponos.json).incr("refused")
+        return raised.errisinstance(ponos.UnavailableError) and raised.value
+
+    return until(attempt, "an error that names the holder")
 
 
 def test_busy_writers_starve_neither_a_light_one_nor_a_heartbeat(start, disk, url):
@@ -58,9 +69,9 @@ def test_a_writer_that_is_stopped_in_a_commit_is_named_by_the_others(start, disk
     with ponos.sync.open(url, timeout=60) as patient, ponos.sync.open(url, timeout=1) as hasty:
         counts = hasty.map("counts", codec=ponos.json)
         assert disk.stop_in_flush(holder)
-        with pytest.raises(ponos.UnavailableError, match=f"held by process {holder.pid},") as raised:
-            counts.incr("refused")
-        assert not raised.value.maybe_applied
+        refusal = refusal_of_a_write(hasty)
+        assert f"held by process {holder.pid}," in str(refusal)
+        assert not refusal.maybe_applied
         assert counts.get_latest("n").value >= int(holder.said("n")[-1]), "reads go on"
         holder.child.send_signal(remedy)
         later = patient.map("counts", codec=ponos.json)
@@ -80,20 +91,21 @@ def test_a_file_that_a_stopped_writer_holds_can_be_opened_for_reading(start, dis
 
 
 def test_a_transaction_of_another_program_never_shows_as_a_locked_database(start, file):
+    def write_hastily():
+        with ponos.sync.open(url_of(file, "timeout=1s")) as hasty:
+            return refusal_of_a_write(hasty)
+
     async def main():
-        async with ponos.open(url_of(file, "timeout=60s")) as patient:
+        async with ponos.open(url_of(file, f"timeout={HANG_SECONDS}s")) as patient:
             counts = await patient.map("counts", codec=ponos.json)
             await counts.incr("before")
             foreign = start(program("hold_transaction", file))
             foreign.wait_for("holds")
             waiting = asyncio.ensure_future(counts.incr("waiting"))
-            async with ponos.open(url_of(file, "timeout=1s")) as hasty:
-                with pytest.raises(
-                    ponos.UnavailableError, match="another program has a transaction"
-                ) as raised:
-                    await (await hasty.map("counts", codec=ponos.json)).incr("refused")
-            assert "locked" not in str(raised.value)
-            assert not raised.value.maybe_applied
+            refusal = await asyncio.to_thread(write_hastily)
+            assert "another program has a transaction" in str(refusal)
+            assert "locked" not in str(refusal)
+            assert not refusal.maybe_applied
             assert not waiting.done()
             foreign.finish()
             await waiting

@@ -31,6 +31,8 @@ const CHECKED_BYTES: u64 = 64 << 20;
 const RESERVE: u64 = 64 << 20;
 /// The time that SQLite waits for the lock of another program, before the caller decides again.
 const BUSY_WAIT: Duration = Duration::from_millis(100);
+/// The same at the start of a commit. It is short, because callers cannot withdraw their commands meanwhile.
+const BEGIN_WAIT: Duration = Duration::from_millis(8);
 
 /// The settings of a writer. The log is moved into the file at 2,000 pages, and cut back to 16 MiB.
 const SETTINGS: &str = "
@@ -217,6 +219,14 @@ impl Drop for Connection {
 
 pub(crate) fn execute(sql: &rusqlite::Connection, statement: &str) -> rusqlite::Result<()> {
     sql.prepare_cached(statement)?.execute([]).map(drop)
+}
+
+/// Begins a transaction that writes.
+pub(crate) fn begin_commit(sql: &rusqlite::Connection) -> rusqlite::Result<()> {
+    sql.busy_timeout(BEGIN_WAIT)?;
+    let begun = execute(sql, "BEGIN IMMEDIATE");
+    sql.busy_timeout(BUSY_WAIT)?;
+    begun
 }
 
 pub(crate) fn format(sql: &rusqlite::Connection) -> rusqlite::Result<u32> {

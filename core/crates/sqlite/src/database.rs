@@ -189,7 +189,7 @@ impl Database {
         let mut is_restored = false;
         let mut is_committing = false;
         let committed = connection.with(|sql| {
-            match execute(sql, "BEGIN IMMEDIATE") {
+            match connection::begin_commit(sql) {
                 Err(error) if errors::is_busy(&error) => return Ok(Vec::new()),
                 begun => begun?,
             }
