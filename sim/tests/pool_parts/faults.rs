@@ -186,3 +186,44 @@ fn a_shard_that_is_down_stops_only_its_own_parts() {
         stage_on(Cluster, 1, 2, &[(2_000, outage)], outlast_outage);
     }
 }
+
+#[test]
+fn a_rolling_deploy_that_lowers_a_limit_runs_each_task_once_and_in_order() {
+    stage_on(Cluster, 1, 5, &[], async |net| {
+        let runs = Runs::default();
+        let few = Whose::Kind("few".to_owned());
+        let start = async |number: usize, most: u64| {
+            let (client, pool) = open(&net, number, PART_COUNT).await;
+            pool.limit(&few, running(most)).await.unwrap();
+            (client, runs.work(&pool, number, WORKER_CONCURRENCY).await)
+        };
+        let (_client, pool) = open(&net, 0, PART_COUNT).await;
+        let old_processes = [start(1, 3).await, start(2, 3).await];
+        let until = Instant::now() + ms(8_000);
+        let producers = (0..PART_COUNT)
+            .map(|part| produce(in_part(&pool, part), format!("key{part}"), Chance::new(part as u64), until));
+        let deploy = async {
+            let mut new_processes = Vec::new();
+            for (number, (client, worker)) in (3..).zip(old_processes) {
+                sleep(ms(2_000)).await;
+                new_processes.push(start(number, 2).await);
+                worker.close().await;
+                client.close().await;
+            }
+            new_processes
+        };
+        let (ids, _new_processes) = tokio::join!(join_all(producers), deploy);
+        while !pool.counts().await.unwrap().is_empty() {
+            assert!(Instant::now() < until + ms(LONGEST_STALL_MS), "tasks are left");
+            sleep(ms(1_000)).await;
+        }
+        let mut started: Vec<_> = runs.matching(|_| true).into_iter().map(|run| run.id).collect();
+        started.sort();
+        assert_eq!(started, ids.concat());
+        assert!(runs.most_at_once(|run| run.kind == "few") <= 3);
+        assert_eq!(runs.most_at_once(|run| run.kind == "few" && run.worker >= 3), 2);
+        for key in (0..PART_COUNT).map(|part| Some(format!("key{part}"))) {
+            assert!(runs.matching(|run| run.key == key).is_sorted_by_key(|run| &run.id), "{key:?}");
+        }
+    });
+}

@@ -200,7 +200,10 @@ impl Runner {
     /// Queues an end for the next sync: that of a task, or of its shadow.
     fn report_end(&self, state: &mut State, end: End, is_of_task: bool) {
         state.ends.push(end);
-        state.open -= usize::from(is_of_task);
+        if is_of_task {
+            state.open -= 1;
+            self.keep_room_of_ended_task();
+        }
         self.wake_scheduler();
     }
 

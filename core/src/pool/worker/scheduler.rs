@@ -164,9 +164,31 @@ impl Runner {
                 if state.standby.take_if(|standby| *standby == until).is_some() {
                     self.tasks.spawn(self.clone().step_in());
                 } else if state.due <= state.session.sweep && !state.share.is_end_of_batch_wait(until) {
-                    state.must_sync = true;
+                    self.follow_timer(state);
                 }
             }
+        }
+    }
+
+    /// A part that a grant blocks has timers all the time. So only its timekeeper syncs for them, and other workers first look.
+    fn follow_timer(self: &Arc<Self>, state: &mut State) {
+        if self.crew.sharing.is_none() || state.session.last.keeps_time {
+            state.must_sync = true;
+        } else {
+            state.due = NEVER;
+            self.tasks.spawn(self.clone().check_timekeeper());
+        }
+    }
+
+    async fn check_timekeeper(self: Arc<Self>) {
+        let shared = &self.pool.shared;
+        match shared.header().await {
+            Ok(header) if !header.needs_timekeeper(shared.engine.now()) => {
+                let state = &mut *self.state.lock();
+                state.due = state.due.min(header.due);
+                self.notify_scheduler();
+            }
+            _ => self.sync_now(),
         }
     }
 

@@ -6,6 +6,7 @@ use ponos_model::suspect::Suspicion;
 use smol_str::SmolStr;
 
 use super::activity::Activity;
+use super::constants::MAX_TIMER_DELAY_MS;
 use super::wire::{Wire, codes, structs};
 use super::{SlotId, TaskId, WorkerId};
 
@@ -59,6 +60,14 @@ codes!(State {
     Cancelled,
     Dead
 });
+
+impl Header {
+    /// Whether the next worker that syncs takes over the timers.
+    #[must_use]
+    pub const fn needs_timekeeper(&self, now: u64) -> bool {
+        self.timekeeper == 0 || self.due + MAX_TIMER_DELAY_MS <= now
+    }
+}
 
 impl State {
     /// Whether it is a terminal state. Only a dead letter can leave one, when it is resumed.

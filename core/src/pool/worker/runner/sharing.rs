@@ -19,7 +19,9 @@ use crate::pool::shared::role::{MEMBERSHIP_BITS, SLOW_PART};
 /// While all servers are slow, a part loses its room only if it is slower by this factor.
 const SLOW_CALL_FACTOR: u64 = 4;
 
-const BATCH_WAIT: Duration = Duration::from_millis(2);
+/// A runner waits for the ends of a batch for half the time of a call, within these bounds.
+const MIN_BATCH_WAIT: Duration = Duration::from_millis(2);
+const MAX_BATCH_WAIT: Duration = Duration::from_millis(16);
 
 /// A part with a backlog is weighed again after this time. The pause doubles while the backlog lasts.
 const FIRST_WEIGHING_PAUSE: Duration = Duration::from_millis(500);
@@ -103,6 +105,12 @@ impl Runner {
         rota.called(self.free_room(), sharing.now()).any(|index| index == self.index)
     }
 
+    pub(in crate::pool::worker) fn keep_room_of_ended_task(&self) {
+        if let Some(sharing) = &self.crew.sharing {
+            sharing.rota.lock().note_end(self.index);
+        }
+    }
+
     /// Wakes the runners whose turn it is.
     pub(in crate::pool::worker) fn pass_room_on(&self) {
         let Some(sharing) = &self.crew.sharing else { return };
@@ -160,7 +168,8 @@ impl Runner {
         let mut rota = sharing.rota.lock();
         rota.settle(self.index, room as usize, starts, state.is_listed_idle && !state.session.last.more);
         let share = &mut state.share;
-        share.batch = (starts > 1).then(|| (time::now() + BATCH_WAIT, state.open.saturating_sub(starts)));
+        let wait = Duration::from_millis(rota.usual_call_ms() / 2).clamp(MIN_BATCH_WAIT, MAX_BATCH_WAIT);
+        share.batch = (starts > 1).then(|| (time::now() + wait, state.open.saturating_sub(starts)));
         if !rota.is_contested(self.index) {
             share.weighing_pause = FIRST_WEIGHING_PAUSE;
         } else if share.weighed_at.is_none_or(|at| at + share.weighing_pause <= time::awake()) {

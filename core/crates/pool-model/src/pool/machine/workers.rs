@@ -3,9 +3,7 @@
 use bytes::Bytes;
 
 use super::super::command::{Claim, End, Leave, Sync, Synced};
-use super::super::constants::{
-    IDLE_PAGE_ENTRIES, LOAD_SCALE, MAX_TIMER_DELAY_MS, PAGE_ENTRIES, SIGNALS_PER_SYNC,
-};
+use super::super::constants::{IDLE_PAGE_ENTRIES, LOAD_SCALE, PAGE_ENTRIES, SIGNALS_PER_SYNC};
 use super::super::keys::{self, Class, Fields, RESIDENT, Timer};
 use super::super::records::{Member, Served, Session, State};
 use super::super::task::shadow;
@@ -145,7 +143,7 @@ impl Machine<'_> {
         self.set_busy(worker, &mut session);
         sync.ends.iter().for_each(|end| self.end_synced_run(end));
         if !session.draining {
-            if self.header.timekeeper == 0 || self.header.due + MAX_TIMER_DELAY_MS <= self.now {
+            if self.header.needs_timekeeper(self.now) {
                 self.header.timekeeper = worker;
             }
             self.run_timers();

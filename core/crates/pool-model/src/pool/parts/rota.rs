@@ -13,6 +13,9 @@ const FILLS_PER_TURN: usize = 4;
 /// On slow servers, a turn has time for this many calls.
 const CALLS_PER_TURN: u64 = 16;
 
+/// The smallest claim from a backlog while another part has a reservation.
+const MIN_TASKS_BESIDE_A_SYNC: usize = 6;
+
 /// The usual time of a call is an average in which the last one has this fraction.
 const CALL_TIME_SMOOTHING: u64 = 8;
 
@@ -33,8 +36,10 @@ enum Supply {
 #[derive(Clone, Debug)]
 struct Part {
     supply: Supply,
-    /// The room of its sync under way.
+    /// The room of its sync under way; after that, the room that the tasks of that sync have freed.
     reserved: usize,
+    /// The tasks of its last sync whose room it keeps when they end.
+    awaited_ends: usize,
     /// Its starts, in virtual time.
     service: u128,
     weight: u64,
@@ -66,6 +71,10 @@ impl Part {
         self.supply != Supply::Empty && !self.is_absent
     }
 
+    const fn has_reservation(&self) -> bool {
+        self.reserved + self.awaited_ends > 0
+    }
+
     fn cost(&self, starts: usize) -> u128 {
         starts as u128 * START_COST / u128::from(self.weight)
     }
@@ -75,7 +84,14 @@ impl Rota {
     /// The rota of a worker that has joined no part yet.
     #[must_use]
     pub fn new(parts: usize, concurrency: usize, tasks_per_sync: usize) -> Self {
-        let part = Part { supply: Supply::Unknown, reserved: 0, service: 0, weight: 1, is_absent: true };
+        let part = Part {
+            supply: Supply::Unknown,
+            reserved: 0,
+            awaited_ends: 0,
+            service: 0,
+            weight: 1,
+            is_absent: true,
+        };
         let starts_per_turn = FILLS_PER_TURN * concurrency;
         Self {
             parts: vec![part; parts],
@@ -98,11 +114,11 @@ impl Rota {
         let leader = self.leader(now).filter(|_| room > self.reserved());
         let has_plenty = leader.is_some_and(|leader| self.has_plenty(leader, room));
         // A backlog waits for the room of a sync under way, because a small claim costs nearly as much as a full one.
-        let is_remnant = self.reserved() > 0 && room < self.reserved() + self.tasks_per_sync;
+        let is_remnant = self.has_reservations() && room < self.reserved() + self.tasks_per_sync;
         let leader = leader.filter(|leader| !is_remnant || self.parts[*leader].supply != Supply::Backlog);
         (0..self.parts.len()).filter(move |index| {
             let part = &self.parts[*index];
-            part.wants_room() && part.reserved == 0 && (has_plenty || leader == Some(*index))
+            part.wants_room() && !part.has_reservation() && (has_plenty || leader == Some(*index))
         })
     }
 
@@ -128,13 +144,12 @@ impl Rota {
         }
         let allowed = if self.has_plenty(leader, room) {
             free
-        } else if leader == index || self.may_refill(index, now) {
+        } else if leader == index || self.may_refill(index, free, now) {
             self.turn_starts(index)
         } else {
             0
         };
-        // Most likely it has one task or none, and another part may be woken meanwhile.
-        let useful = if self.parts[index].supply == Supply::Backlog { free } else { free.div_ceil(2) };
+        let useful = self.useful_room(index, free);
         self.parts[index].reserved = useful.min(allowed).min(self.tasks_per_sync);
         self.parts[index].reserved
     }
@@ -145,6 +160,9 @@ impl Rota {
         let most = self.clock + self.parts[index].cost(2 * self.turn_starts(index));
         let part = &mut self.parts[index];
         part.service = (part.service.max(self.clock) + part.cost(starts)).min(most.max(part.service));
+        // The started tasks have left the free room, and must not count twice.
+        part.reserved = 0;
+        part.awaited_ends = starts;
         if is_listed_idle {
             part.supply = Supply::Empty;
         } else if asked > 0 {
@@ -155,9 +173,19 @@ impl Rota {
         }
     }
 
+    /// Keeps the room of a task that has ended for the next sync of its part, unless the reservation has ended.
+    pub fn note_end(&mut self, index: usize) {
+        let part = &mut self.parts[index];
+        if part.awaited_ends > 0 {
+            part.awaited_ends -= 1;
+            part.reserved += 1;
+        }
+    }
+
     /// Ends the reservation of a part, and notes whether it can claim.
     pub fn release(&mut self, index: usize, is_absent: bool) {
         self.parts[index].reserved = 0;
+        self.parts[index].awaited_ends = 0;
         self.parts[index].is_absent = is_absent;
     }
 
@@ -203,6 +231,19 @@ impl Rota {
         self.parts.iter().map(|part| part.reserved).sum()
     }
 
+    fn has_reservations(&self) -> bool {
+        self.parts.iter().any(Part::has_reservation)
+    }
+
+    fn useful_room(&self, index: usize, free: usize) -> usize {
+        if self.parts[index].supply != Supply::Backlog {
+            // Most likely it has one task or none, and another part may be woken meanwhile.
+            return free.div_ceil(2);
+        }
+        // A few tasks would need one more call for their ends, and the other part soon uses their room.
+        if free < MIN_TASKS_BESIDE_A_SYNC && self.has_reservations() { 0 } else { free }
+    }
+
     fn live_turn(&self, now: u64) -> Option<Turn> {
         self.turn
             .filter(|turn| now < turn.ends_at && turn.starts_left > 0 && self.parts[turn.part].wants_room())
@@ -229,10 +270,14 @@ impl Rota {
         (self.starts_per_turn as u64).saturating_mul(weight).div_ceil(heaviest) as usize
     }
 
-    /// Whether a part that syncs anyway may claim outside of its turn. That saves a call, unless the leader has one under way.
-    fn may_refill(&self, index: usize, now: u64) -> bool {
+    /// Whether a part that syncs anyway may claim outside of its turn. That saves a call, unless it is a small claim beside the leader's.
+    fn may_refill(&self, index: usize, free: usize, now: u64) -> bool {
         let part = &self.parts[index];
-        let saves_call = |turn: Turn| part.supply == Supply::Unknown || self.parts[turn.part].reserved == 0;
+        let saves_call = |turn: Turn| {
+            part.supply == Supply::Unknown
+                || !self.parts[turn.part].has_reservation()
+                || free >= self.tasks_per_sync
+        };
         self.live_turn(now).is_some_and(saves_call)
             && part.service < self.clock + part.cost(self.turn_starts(index))
     }

@@ -68,10 +68,22 @@ fn a_backlog_is_not_called_for_the_remnant_of_another_sync() {
     let mut rota = joined(&[1, 1], room);
     for index in [0, 1] {
         rota.settle(index, 1, 1, false);
+        rota.release(index, false);
     }
     rota.reserve(0, room, 0);
     rota.settle(0, TASKS_PER_SYNC, TASKS_PER_SYNC, false);
+    (0..TASKS_PER_SYNC).for_each(|_| rota.note_end(0));
     assert_eq!(rota.called(room, 1_000).next(), None);
     rota.release(0, false);
     assert_eq!(rota.called(room, 1_000).next(), Some(1));
+}
+
+#[test]
+fn the_started_tasks_of_one_part_leave_another_its_room() {
+    let mut rota = joined(&[1, 1], 40);
+    let first = rota.reserve(0, 40, 0);
+    rota.settle(0, first, first, false);
+    assert_eq!(rota.room_for(1, 40 - first), 40 - first);
+    rota.note_end(0);
+    assert_eq!(rota.room_for(1, 40 - first + 1), 40 - first, "the first part refills what it has freed");
 }
