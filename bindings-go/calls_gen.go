@@ -150,7 +150,7 @@ func (c *Client) MapEntries(ctx context.Context, scope string, name string, opti
 // ExportScope writes all maps, streams and pools of a scope to a new file, with their parts. A read-only user may do
 // it.
 //
-// Errors: [ErrNotFound] for an empty scope or a lost part of a pool; [ErrInvalid] if the file exists or cannot be
+// Errors: [ErrNotFound] for an empty scope or a lost part; [ErrInvalid] if the file exists or cannot be
 // written; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Consistency: it is no snapshot. Stop the writers first; the result lists the objects that changed meanwhile.
 // Cost: three scans as in Objects, and a round trip for each 400 records or 256 KiB.

@@ -411,3 +411,21 @@ def test_0_3_0_refuses_an_object_with_parts(server, call):
     assert b"InvalidError" in old.stderr
     with ponos.sync.open(server.url) as client:
         assert client.pool("p").info().kinds[0].queued == client.stream("p").info().len == 1
+
+
+@pytest.mark.parametrize("is_on_sqlite", [False, True])
+def test_the_events_of_an_inspecting_handle_of_0_3_0_reach_the_parts_once(server, tmp_path, is_on_sqlite):
+    url = f"sqlite://{tmp_path}/ponos.db" if is_on_sqlite else server.url
+    program = """if True:
+        import sys, ponos.sync
+        stream = ponos.sync.open(sys.argv[1]).stream("p", inspect=True)
+        stream.publish("topic", b"1", key="ann")
+        stream.publish("topic", b"2", key="ann")
+        stream.publish("topic", b"3", key="ann", delay=1)
+    """
+    with ponos.sync.open(url) as client, ponos.sync.open(url) as other:
+        streams = [each.stream("p", parts=4, codec=ponos.json) for each in (client, other)]
+        subprocess.run([python_of(V0_3_0), "-c", program, url], check=True)
+        until(lambda: (info := streams[0].info()) and info.len >= 3)
+        with streams[1].reader(from_="first") as events:
+            assert [next(events).payload for _ in range(3)] == [1, 2, 3]

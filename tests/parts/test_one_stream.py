@@ -1,8 +1,13 @@
 """A stream with parts acts as one, on engines whose parts answer at different times."""
 
 import asyncio
+import subprocess
 
 import ponos
+import ponos.sync
+import pytest
+from ponos_testing.programs import find_program
+from ponos_testing.redis import running_redis
 
 
 def test_a_merge_orders_the_events_of_all_parts(engine):
@@ -34,3 +39,20 @@ def test_no_publish_succeeds_into_the_parts_of_a_destroyed_stream(engine):
             return await asyncio.gather(*publishes, return_exceptions=True)
 
     assert all(isinstance(outcome, ponos.InvalidError) for outcome in asyncio.run(outcomes()))
+
+
+def test_a_part_without_its_data_is_named_until_the_stream_is_opened(tmp_path):
+    with running_redis() as server:
+        with ponos.sync.open(server.patient_url) as client:
+            orders = client.stream("orders", parts=4)
+            for number in range(20):
+                orders.publish("order", b"", key=f"key{number}")
+        lose_part = "return redis.call('DEL', unpack(redis.call('KEYS', '*#2of4~*')))"
+        subprocess.run([find_program("redis-cli"), "-u", server.url, "EVAL", lose_part, "0"], check=True)
+        with ponos.sync.open(server.patient_url) as client:
+            with pytest.raises(ponos.UnavailableError, match="part 2 of 4"):
+                client.stream("orders", inspect=True).info()
+            with pytest.raises(ponos.NotFoundError, match="part 2 of 4"):
+                client.export_scope("orders", tmp_path / "refused")
+            client.stream("orders")
+            assert 0 < client.export_scope("orders", tmp_path / "rest").events < 20

@@ -127,7 +127,7 @@ impl Client {
 
     /// Writes all maps, streams and pools of a scope to a new file, with their parts. A read-only user may do it.
     ///
-    /// *Errors*: `NotFound` for an empty scope or a lost part of a pool; `Invalid` if the file exists or cannot be written;
+    /// *Errors*: `NotFound` for an empty scope or a lost part; `Invalid` if the file exists or cannot be written;
     /// `Closed`, `Timeout`, `Unavailable`. *Consistency*: it is no snapshot. Stop the writers first; the result lists the
     /// objects that changed meanwhile. *Cost*: three scans as in `objects`, and a round trip for each 400 records or 256 KiB.
     pub async fn export_scope(self, scope: String, path: File) -> Result<Transfer> {

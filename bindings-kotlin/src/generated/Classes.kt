@@ -655,7 +655,7 @@ public class Client internal constructor(
      * Writes all maps, streams and pools of a scope to a new file, with their parts. A read-only user may
      * do it.
      *
-     * Errors: [PonosException.NotFound] for an empty scope or a lost part of a pool;
+     * Errors: [PonosException.NotFound] for an empty scope or a lost part;
      * [PonosException.Invalid] if the file exists or cannot be written; [PonosException.Closed],
      * [PonosException.Timeout], [PonosException.Unavailable].
      *

@@ -139,7 +139,7 @@ impl Scope {
 impl Scope {
     /// Writes all maps, streams and pools of the scope to a file, with their parts. A read-only user may do it.
     ///
-    /// *Errors*: `NotFound` for an empty scope or a lost part of a pool; `Invalid` if the file cannot be written; `Closed`,
+    /// *Errors*: `NotFound` for an empty scope or a lost part; `Invalid` if the file cannot be written; `Closed`,
     /// `Timeout`, `Unavailable`. *Consistency*: it is no snapshot. Stop the writers first, and see [`Transfer::changed`].
     /// *Cost*: three scans as in [`Ponos::objects`], and a round trip for each 400 records or 256 KiB.
     pub async fn export(&self, file: &mut (impl Write + Send)) -> Result<Transfer> {

@@ -196,6 +196,11 @@ pub trait Engine: Send + Sync {
         false
     }
 
+    /// Whether its scopes may be on several servers, so that one can be lost alone.
+    fn has_shards(&self) -> bool {
+        false
+    }
+
     /// Whether this client should send nothing by itself, so that its database can sleep.
     fn lets_server_sleep(&self) -> bool {
         false

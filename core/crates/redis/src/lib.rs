@@ -300,6 +300,10 @@ impl Engine for Redis {
         Box::pin(self.read_policy(object))
     }
 
+    fn has_shards(&self) -> bool {
+        true
+    }
+
     fn has_costly_polls(&self) -> bool {
         true
     }
@@ -376,7 +380,7 @@ impl Engine for Redis {
     }
 
     fn export<'a>(&'a self, scope: &'a str, file: &'a mut (dyn io::Write + Send)) -> Reply<'a, Transfer> {
-        Box::pin(export::save(self, scope, file))
+        Box::pin(export::save(self, scope, self.has_shards(), file))
     }
 
     fn import<'a>(

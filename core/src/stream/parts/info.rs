@@ -19,6 +19,9 @@ impl Parted {
         let (infos, settings): (Vec<_>, Vec<_>) =
             self.read_all(Stream::info_with_settings).await?.into_iter().flatten().unzip();
         let Some(of_part) = settings.first() else { return Ok(None) };
+        if infos.len() < self.streams.len() {
+            self.report_lost_part().await?;
+        }
         let count = self.streams.len() as u64;
         let settings = StreamSettings {
             max_len: of_part.max_len.saturating_mul(count),

@@ -13,12 +13,14 @@ mod lazy_link;
 mod merging;
 mod opening;
 mod pages;
+mod presence;
 mod publish;
 mod reader;
 mod serving;
 mod set;
 mod sink;
 mod starts;
+mod strays;
 
 pub(crate) use directory::DirectoryLink;
 pub(super) use merging::MergedParts;

@@ -98,8 +98,10 @@ impl Stream {
             }
         }
         parted.set.confirm_existing_parts();
-        let has_absent_part = parted.set.iter().any(|part| part.tracker.reading().generation == 0);
-        if !policy.is_empty() && has_absent_part && !outcomes.contains(&None) {
+        let present = parted.set.iter().filter(|part| part.tracker.reading().generation > 0).count();
+        let is_partial = (1..outcomes.len()).contains(&present);
+        if is_partial && !shared.is_inspected && !outcomes.contains(&None) {
+            unless_missing(parted.report_lost_part().await)?;
             unless_missing(parted.begin_together().await)?;
         }
         Ok(Self { shared })

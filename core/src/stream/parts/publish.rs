@@ -3,17 +3,14 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures_util::stream::{FuturesUnordered, StreamExt};
-use ponos_base::time;
 use ponos_engine::Statement;
 use ponos_macros::boxed;
 use ponos_model::error::{ErrorKind, Result};
 use ponos_model::parts::index_of;
 use ponos_model::stream::directory::routing_name;
 
-use super::directory::{SHARD_PATIENCE, create_empty};
 use super::{Parted, refusal};
-use crate::stream::{Message, PublishOptions, Published, Shared, Stream};
+use crate::stream::{Message, PublishOptions, Published, Stream};
 
 impl Parted {
     #[boxed]
@@ -107,66 +104,6 @@ impl Parted {
         self.set.check_current().map_err(|error| error.with_maybe_applied(true))?;
         Ok(published)
     }
-
-    /// A write may have begun a life of the stream. It is done, so this fails only if nobody would ever see it.
-    #[boxed]
-    pub(super) async fn after_creation(&self) -> Result<()> {
-        let completing = async {
-            self.set.verify().await?;
-            time::within(time::after(SHARD_PATIENCE), "creating the parts", self.begin_together()).await
-        };
-        if let Err(error) = completing.await {
-            tracing::debug!(stream = self.set.link.id.name, %error, "the directory is checked again later");
-        }
-        // Only now, because concurrent writes have to wait for the check too.
-        self.set.confirm_existing_parts();
-        self.set.check_current().map_err(|error| error.with_maybe_applied(true))
-    }
-
-    /// Creates the other parts if one with settings exists. A time to live counts from the creation of each part, and
-    /// the settings of one that does not exist are not kept for ever.
-    #[boxed]
-    pub(super) async fn begin_together(&self) -> Result<()> {
-        let has_settings = |part: &Shared| {
-            let record = part.tracker.reading().record;
-            !record.policy.is_empty() && !record.is_due(part.engine.now())
-        };
-        if self.set.iter().any(has_settings) {
-            self.change_all(create_if_absent).await?;
-            self.set.confirm_existing_parts();
-        }
-        Ok(())
-    }
-
-    /// Whether any part exists. It waits for a missing part only if no other one does.
-    #[boxed]
-    async fn exists(&self) -> Result<bool> {
-        let mut answers: FuturesUnordered<_> = self.streams.iter().map(part_exists).collect();
-        let mut outcome = Ok(false);
-        while let Some(answer) = answers.next().await {
-            if matches!(answer, Ok(true)) {
-                return answer;
-            }
-            outcome = outcome.and(answer);
-        }
-        outcome
-    }
-}
-
-async fn part_exists(part: &Stream) -> Result<bool> {
-    part.shared.ask().await.map(|tail| tail.is_some()).map_err(|error| part.shared.explain(error))
-}
-
-async fn create_if_absent(part: &Stream) -> Result<()> {
-    let shared = &part.shared;
-    if shared.ask().await?.is_some() {
-        return Ok(());
-    }
-    time::within(shared.deadline(), "creating a part", create_empty(&*shared.link)).await?;
-    if let Some(tail) = shared.ask().await? {
-        shared.after_write(tail.last.generation, shared.deadline()).await;
-    }
-    Ok(())
 }
 
 fn named(part: &Stream, published: Published) -> Published {

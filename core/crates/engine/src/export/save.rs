@@ -1,6 +1,6 @@
 //! The export of a scope, with the parts of its pools and streams.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io::Write;
 
 use ponos_model::error::{Error, Result, quoted};
@@ -16,13 +16,18 @@ use super::scopes::{Output, Scopes, Source};
 use crate::{ObjectInfo, ObjectKind, Transfer};
 
 /// See [`Engine::export`](crate::Engine::export).
-pub async fn save(engine: &dyn Scopes, scope: &str, file: &mut (dyn Write + Send)) -> Result<Transfer> {
+pub async fn save(
+    engine: &dyn Scopes,
+    scope: &str,
+    has_shards: bool,
+    file: &mut (dyn Write + Send),
+) -> Result<Transfer> {
     let mut own = engine.begin_export(scope.to_owned()).await?;
     let objects = own.objects();
     if objects.is_empty() {
         return Err(Error::not_found("the scope has no map, stream or pool"));
     }
-    let mut parts = begin_parts(engine, scope, &*own).await?;
+    let mut parts = begin_parts(engine, scope, has_shards, &*own).await?;
     let version = if parts.is_empty() { Version::OneScope } else { Version::WithParts };
     let mut output = Output { archive: Archive::create(file, version)?, contents: Contents::default() };
     own.copy(&mut output).await?;
@@ -44,6 +49,7 @@ pub async fn save(engine: &dyn Scopes, scope: &str, file: &mut (dyn Write + Send
 async fn begin_parts<'a>(
     engine: &'a dyn Scopes,
     scope: &str,
+    has_shards: bool,
     own: &dyn Source,
 ) -> Result<Vec<(Part, Box<dyn Source + 'a>)>> {
     let mut by_count = BTreeMap::<usize, Vec<ObjectInfo>>::new();
@@ -54,23 +60,34 @@ async fn begin_parts<'a>(
     }
     let mut parts = Vec::new();
     for (count, directories) in by_count {
+        let mut listings = Vec::new();
         for part in Part::all(count) {
             let source = engine.begin_export(part.scope(scope)).await.map_err(|error| part.explain(error))?;
-            // The part of a stream exists only from its first event or group on, so only pools can be checked.
-            if let Some(name) = pools(&directories).difference(&pools(&source.objects())).next() {
-                return Err(Error::not_found(format!(
-                    "{part} of the pool {} is missing: restore its shard, or open the pool once to go on without its tasks",
-                    quoted(name)
-                )));
-            }
+            listings.push(source.objects());
             parts.push((part, source));
         }
+        directories.iter().try_for_each(|object| check_complete(object, &listings, has_shards))?;
     }
     Ok(parts)
 }
 
-fn pools(objects: &[ObjectInfo]) -> BTreeSet<&str> {
-    objects.iter().filter(|object| object.kind == ObjectKind::Pool).map(|pool| &*pool.name).collect()
+/// `listings` has the objects in the scope of each part.
+fn check_complete(object: &ObjectInfo, listings: &[Vec<ObjectInfo>], has_shards: bool) -> Result<()> {
+    let has_it = |listing: &Vec<ObjectInfo>| {
+        listing.iter().any(|other| other.kind == object.kind && other.name == object.name)
+    };
+    let Some(index) = listings.iter().position(|listing| !has_it(listing)) else { return Ok(()) };
+    let (kind, contents) = match object.kind {
+        ObjectKind::Pool => ("pool", "tasks"),
+        // A stream has no parts before its first write, and a publish by SQL creates only one.
+        _ if has_shards && listings.iter().any(has_it) => ("stream", "events"),
+        _ => return Ok(()),
+    };
+    let part = Part { index, count: listings.len() };
+    Err(Error::not_found(format!(
+        "{part} of the {kind} {} is missing: restore its shard, or open the {kind} once to go on without its {contents}",
+        quoted(&object.name)
+    )))
 }
 
 /// `None` if the object is no directory.

@@ -269,7 +269,7 @@ impl Engine for StoredEngine {
     }
 
     fn export<'a>(&'a self, scope: &'a str, file: &'a mut (dyn io::Write + Send)) -> Reply<'a, Transfer> {
-        Box::pin(async move { export::save(self.store()?, scope, file).await })
+        Box::pin(async move { export::save(self.store()?, scope, self.has_shards(), file).await })
     }
 
     fn import<'a>(

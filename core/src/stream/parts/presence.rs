@@ -1,0 +1,100 @@
+//! The existence of the parts. They are created together, so one that is absent beside the others has lost its data.
+
+use futures_util::stream::{FuturesUnordered, StreamExt};
+use ponos_base::time;
+use ponos_macros::boxed;
+use ponos_model::error::{Error, Result};
+
+use super::Parted;
+use super::directory::{SHARD_PATIENCE, create_empty};
+use crate::stream::{Shared, Stream};
+
+impl Parted {
+    /// A write may have begun a life of the stream. It is done, so this fails only if nobody would ever see it.
+    #[boxed]
+    pub(super) async fn after_creation(&self) -> Result<()> {
+        let completing = async {
+            self.set.verify().await?;
+            time::within(time::after(SHARD_PATIENCE), "creating the parts", self.begin_together()).await
+        };
+        if let Err(error) = completing.await {
+            tracing::debug!(stream = self.set.link.id.name, %error, "the directory is checked again later");
+        }
+        // Only now, because concurrent writes have to wait for the check too.
+        self.set.confirm_existing_parts();
+        self.set.check_current().map_err(|error| error.with_maybe_applied(true))
+    }
+
+    /// Creates the other parts if one exists. A time to live counts from the creation of each part, and
+    /// the settings of one that does not exist are not kept for ever.
+    #[boxed]
+    pub(super) async fn begin_together(&self) -> Result<()> {
+        let seems_alive = |part: &Shared| {
+            let reading = part.tracker.reading();
+            reading.generation > 0 && !reading.record.is_due(part.engine.now())
+        };
+        // A reading may be older than a `destroy`.
+        if self.set.iter().any(seems_alive) && self.exists().await? {
+            self.change_all(create_if_absent).await?;
+            self.set.confirm_existing_parts();
+        }
+        Ok(())
+    }
+
+    /// To be called if only some parts seem to exist. A handle that may write creates the others, and one that inspects fails.
+    #[boxed]
+    pub(super) async fn report_lost_part(&self) -> Result<()> {
+        // Elsewhere no part is lost alone, and a publish by SQL creates only its own.
+        if !self.set.link.client.engine.has_shards() {
+            return Ok(());
+        }
+        // Another program may be creating or destroying them.
+        time::sleep_awake(time::awake() + SHARD_PATIENCE).await;
+        let found = self.read_all(part_exists).await?;
+        let Some(lost) = found.iter().position(|exists| !exists).filter(|_| found.contains(&true)) else {
+            return Ok(());
+        };
+        let part = &self.streams[lost].shared;
+        if part.is_inspected {
+            return Err(part.explain(Error::unavailable(
+                "its server has no data of it: restore that, or open the stream, which creates it empty",
+            )));
+        }
+        tracing::warn!(
+            stream = part.id.name,
+            part = lost,
+            "the server has no data of a part, so it begins empty"
+        );
+        self.begin_together().await
+    }
+
+    /// Whether any part exists. It waits for a missing part only if no other one does.
+    #[boxed]
+    pub(super) async fn exists(&self) -> Result<bool> {
+        let mut answers: FuturesUnordered<_> = self.streams.iter().map(part_exists).collect();
+        let mut outcome = Ok(false);
+        while let Some(answer) = answers.next().await {
+            if matches!(answer, Ok(true)) {
+                return answer;
+            }
+            outcome = outcome.and(answer);
+        }
+        outcome
+    }
+}
+
+async fn part_exists(part: &Stream) -> Result<bool> {
+    part.shared.ask().await.map(|tail| tail.is_some()).map_err(|error| part.shared.explain(error))
+}
+
+async fn create_if_absent(part: &Stream) -> Result<()> {
+    let shared = &part.shared;
+    if shared.ask().await?.is_some() {
+        return Ok(());
+    }
+    time::within(shared.deadline(), "creating a part", create_empty(&*shared.link)).await?;
+    if let Some(tail) = shared.ask().await? {
+        shared.after_write(tail.last.generation, shared.deadline()).await;
+    }
+    Ok(())
+}
