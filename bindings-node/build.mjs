@@ -50,7 +50,10 @@ const compiler = join(here, "node_modules", "typescript", "bin", "tsc");
 if (!existsSync(compiler)) {
   // The options of the npm that runs us, such as --omit=dev and --global, reach this one by the environment.
   const settings = ["--include=dev", "--include=optional", "--global=false", "--prefix", here];
-  run("npm", ["install", ...settings, "--no-save", "--no-audit", "--no-fund"]);
+  // On Windows `npm` is a batch file, which only a shell can start.
+  const script = join(dirname(process.execPath), "node_modules", "npm", "bin", "npm-cli.js");
+  const [npm, ...first] = process.platform === "win32" ? [process.execPath, script] : ["npm"];
+  run(npm, [...first, "install", ...settings, "--no-save", "--no-audit", "--no-fund"]);
 }
 rmSync(join(here, "dist"), { recursive: true, force: true });
 run(process.execPath, [compiler]);

@@ -25,7 +25,7 @@ function find(): string {
   } catch (cause) {
     throw new Error(
       `@ponos/ponos has no native library for ${platform}: the package ${name} is not installed. ` +
-        "On Linux with glibc (x64, arm64) or musl (x64) and on macOS (arm64), install again on this machine, " +
+        "On Linux with glibc (x64, arm64) or musl (x64), macOS (arm64) and Windows (x64), install again on this machine, " +
         `without --omit=optional, and keep @ponos/ponos out of bundles. Elsewhere, ${FROM_SOURCE}`,
       { cause },
     );
@@ -37,7 +37,7 @@ function load(): typeof library {
   try {
     return require(path);
   } catch (cause) {
-    const needs = "it needs glibc 2.28, musl 1.2 or macOS 11";
+    const needs = "it needs glibc 2.28, musl 1.2, macOS 11 or Windows 10";
     throw new Error(`@ponos/ponos cannot load ${path}: ${needs}. Elsewhere, ${FROM_SOURCE}`, { cause });
   }
 }

@@ -16,6 +16,7 @@ PLATFORMS = {
     "linux-arm64": {"os": ["linux"], "cpu": ["arm64"], "libc": ["glibc"]},
     "linux-x64-musl": {"os": ["linux"], "cpu": ["x64"], "libc": ["musl"]},
     "darwin-arm64": {"os": ["darwin"], "cpu": ["arm64"]},
+    "win32-x64": {"os": ["win32"], "cpu": ["x64"]},
 }
 LIBRARY_FILES = ["native", "THIRD-PARTY-NOTICES.txt"]
 # `npm pack` knows only the slowest level, which is wasted on the large library of the tests.

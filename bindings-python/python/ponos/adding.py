@@ -13,7 +13,7 @@ import sys
 from collections.abc import Callable, Coroutine
 from typing import Any
 
-from . import log_text
+from . import log_text, system
 
 #: How long an event loop or a process that ends waits for its enqueues, in seconds.
 PATIENCE = 10.0
@@ -132,5 +132,5 @@ def _watch_child_exit() -> None:
 
 def watch_exit() -> None:
     """Has the end of the process store what event loops have left behind."""
-    os.register_at_fork(after_in_child=_on_their_way.clear)
+    system.after_fork(_on_their_way.clear)
     atexit.register(_at_exit)

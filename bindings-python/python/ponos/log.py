@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import atexit
 import logging
-import os
 
+from . import system
 from ._ponos import Logger
 
 #: What the core calls `trace` is below `logging.DEBUG`.
@@ -47,5 +47,5 @@ def _after_fork() -> None:
 
 
 enable_logging("warn")
-os.register_at_fork(after_in_child=_after_fork)
+system.after_fork(_after_fork)
 atexit.register(disable_logging)

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import atexit
-import os
 import threading
 from collections.abc import AsyncIterable, AsyncIterator, Callable, Coroutine, Generator
 from typing import Any, TypeVar
 from weakref import WeakKeyDictionary
 
+from . import system
 from ._ponos import Handle, Pending, Queue, is_due, shutdown
 from .adding import watch_exit
 from .deprecated import awaitable
@@ -40,7 +40,7 @@ def queue_of(loop: asyncio.AbstractEventLoop) -> Queue:
             _queues.pop(other).close()
         if loop not in _queues:
             queue = _queues[loop] = Queue(loop)
-            loop.add_reader(queue.fileno(), queue.drain)
+            system.on_readable(loop, queue.fileno(), queue.drain)
         return _queues[loop]
 
 
@@ -149,6 +149,6 @@ def _at_exit() -> None:
     shutdown(PATIENCE)
 
 
-os.register_at_fork(after_in_child=_after_fork)
+system.after_fork(_after_fork)
 atexit.register(_at_exit)
 watch_exit()  # after that, so that it runs while the core is still there

@@ -10,7 +10,7 @@ from datetime import timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any, Generic, ParamSpec, Protocol, TypeVar, overload
 
-from .. import hosting, log_text
+from .. import hosting, log_text, system
 from ..calls import Client, Job, Pool, Worker
 from ..codec import Codec, json
 from ..error import PonosError
@@ -290,7 +290,9 @@ class App(Generic[V]):
         """
         options = self.options | options
         options["defaults"] = self._kind_defaults(options.get("defaults") or {})
-        if not self.processes and (self.max_tasks or self.max_memory):
+        if self.processes:
+            system.check_child_processes()
+        elif self.max_tasks or self.max_memory:
             raise InvalidError("max_tasks and max_memory replace child processes: give processes too")
         connection = await self.open()
         pool, handlers = connection.pool, self.handlers

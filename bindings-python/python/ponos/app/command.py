@@ -12,8 +12,10 @@ import threading
 from collections.abc import Callable
 from contextlib import suppress
 from datetime import timedelta
+from functools import partial
 from typing import Any, NoReturn, cast
 
+from .. import system
 from ..calls import Worker
 from ..error import PonosError
 from ..log import disable_logging
@@ -152,8 +154,7 @@ async def work(app: App[Any], metrics: str | None) -> None:
     if metrics is not None:
         _log.info("metrics are at %s", await (await app.open()).client.serve_metrics(metrics))
     async with app.work() as worker:
-        for number in (signal.SIGTERM, signal.SIGINT):
-            asyncio.get_running_loop().add_signal_handler(number, stop, worker, number)
+        system.on_stop_signals(asyncio.get_running_loop(), partial(stop, worker))
         _log.info("running tasks of %s: %s", app.pool, ", ".join(app.handlers))
         await worker.ended()
         for _, timer in closing:
