@@ -105,7 +105,7 @@ mutants: ## try small wrong changes that a test has to notice; leaves the tree a
 	@tools/setup.sh nextest redis postgres
 	@python3 tools/mutants.py $(if $(ARGS),'$(ARGS)')
 
-package: toolchains ## build the packages, and install them under target/; or only build them: [TARGET=linux-x64|linux-arm64|linux-x64-musl|macos-arm64]
+package: toolchains ## build the packages, and install them under target/; or only build them: [TARGET=linux-x64|linux-arm64|linux-x64-musl|macos-arm64|windows-x64]
 	@tools/package.sh all '$(PLATFORM)'
 	@$(if $(PLATFORM),,tools/install.sh all)
 

@@ -14,6 +14,13 @@ if [ "$platform" = other ]; then
     echo "package: there are no packages for $triple. Install from git as the README says; for Go, run tools/go-library.sh" >&2
     exit 2
 fi
+if [ "$platform" = windows-x64 ]; then
+    if [[ $1 =~ go|kotlin ]]; then
+        echo "package: Go and Kotlin have no package for Windows yet: use WSL with the packages for linux-x64" >&2
+        exit 2
+    fi
+    if [ "$1" = all ]; then languages=(python node cli); fi
+fi
 
 root=$PWD
 packages=$root/target/packages${cross:+/$platform}
@@ -27,6 +34,7 @@ notices=THIRD-PARTY-NOTICES.txt
 libraries() (
     local crates=("${languages[@]/#/--package=ponos-}")
     crates=("${crates[@]/%kotlin/uniffi}")
+    if [[ ${languages[*]} == *cli ]]; then crates+=(--bin ponos); fi
     if [ -n "$cross" ]; then
         cross_toolchain
     elif [ "$profile" = dev ]; then
@@ -37,7 +45,7 @@ libraries() (
     # For musl Rust links statically by default, and then makes no shared library.
     if [[ $platform == *-musl ]]; then export RUSTFLAGS="${RUSTFLAGS:-} -C target-feature=-crt-static"; fi
     # A Mac has Apple's linker, which can link for older versions by itself.
-    if [ -n "$cross" ] || [ "$platform" != macos-arm64 ]; then
+    if [[ $platform == linux-* || ($platform == macos-* && -n $cross) ]]; then
         export RUSTC_WRAPPER=$root/tools/packaging/rustc.sh PONOS_LINKER=$root/tools/packaging/zig.sh PONOS_ZIG_TARGET=$zig_target
     fi
     # Cargo does not notice the wrapper, and would keep a library that plain `cargo build` has linked for this system only.
@@ -62,11 +70,19 @@ stripped() {
     fi
 }
 
+# windows_binary all|debug NAME TO. Users do not have the libraries of MinGW, whose names begin with lib.
+windows_binary() {
+    stripped "$1" "$built/$2" "$3"
+    x86_64-w64-mingw32-objdump --private-headers "$3" | sed -n '/DLL Name: lib/p' | diff /dev/null -
+}
+
 # shared_library all|debug NAME TO: strips it, and fails unless the oldest supported system has all that it needs.
 shared_library() {
     if [ "$platform" = macos-arm64 ]; then
         stripped debug "$built/$2.$suffix" "$3" # macho.py reads the table of symbols
         python3 tools/packaging/macho.py "$MACOSX_DEPLOYMENT_TARGET" "$3"
+    elif [ "$platform" = windows-x64 ]; then
+        windows_binary "$1" "${2#lib}.$suffix" "$3"
     elif [[ $platform == *-musl ]]; then
         stripped "$1" "$built/$2.$suffix" "$3"
         # Alpine's images for Python have no libgcc_s.
@@ -79,11 +95,12 @@ shared_library() {
 
 # maturin can pack only a library that it has built by a cargo call of its own. So it writes the metadata, and `wheel` packs.
 package_python() {
-    local info
+    local info module=_ponos.abi3.so
+    if [ "$platform" = windows-x64 ]; then module=_ponos.pyd; fi
     rm -f "$packages"/*.whl
     cp -R bindings-python/python/ponos "$stage"
     find "$stage" \( -name __pycache__ -o -name '*.so' \) -prune -exec rm -r {} +
-    shared_library all lib_ponos "$stage/ponos/_ponos.abi3.so"
+    shared_library all lib_ponos "$stage/ponos/$module"
     info=$stage/$(.venv/bin/maturin pep517 write-dist-info --manifest-path bindings-python/Cargo.toml \
         --interpreter .venv/bin/python --metadata-directory "$stage" | tail -n 1)
     perl -pi -e "s/^Tag: .*-\K.*/$wheel_platform/" "$info/WHEEL"
@@ -100,6 +117,13 @@ package_node() {
     cp -R LICENSE bindings-node/{package.json,README.md,dist} "$stage"
     python3 tools/packaging/notices.py ponos-node "$triple" "$stage/$notices"
     python3 tools/packaging/npm.py "$stage" "$node_platform" "$packages"
+}
+
+# The command alone, for a machine without Python, Node or a compiler.
+package_cli() {
+    windows_binary all ponos.exe "$stage/ponos.exe"
+    python3 tools/packaging/notices.py ponos-python "$triple" "$stage/$notices"
+    python3 -m zipfile --create "$packages/ponos-$platform.zip" LICENSE "$stage"/*
 }
 
 # The static library goes into the module's tree (ignored by git), then the tree into a proxy of files.

@@ -46,12 +46,29 @@ enter() {
     cd "$places/$1/$2"
 }
 
+# with_url EXPRESSION: lets the README's program take its URL from that.
+with_url() { sed "s,\"memory://\",$1,"; }
+
+# on_each_engine COMMAND…: it has to print what the README says in memory, on SQLite and on Postgres.
+on_each_engine() {
+    # shellcheck disable=SC2016 # the inner shell takes the URL from its last argument
+    local run=(bash -c 'PONOS_URL=${!#} timeout 600 "${@:1:$#-1}"' - "$@")
+    block README.md text >wanted
+    "${run[@]}" memory:// | diff wanted -
+    "${run[@]}" sqlite://first.db | diff wanted -
+    test -s first.db
+    PYTHONPATH=$root/tests/support/python python3 "$root/tests/postgres/with_server.py" "${run[@]}" | diff wanted -
+}
+
+# go_recipe WORD: runs the guide's command for cross-compiling that has this word.
+go_recipe() { grep "^CGO_ENABLED=1 .*$1" "$root/docs/platforms.md" | env -u GOOS -u GOARCH -u CGO_ENABLED bash -ex; }
+
 install_python() {
     enter "$1" python
     # msgspec has a wheel for each version of Python.
     "$root/.venv/bin/pip" install --quiet --platform "$wheel_platform" ${2:+--python-version "$2"} --only-binary :all: \
         --target . "$packages/$1"/*.whl
-    block README.md python >main.py
+    { echo "import os" && block README.md python; } | with_url 'os.environ["PONOS_URL"]' >main.py
 }
 
 # The overrides stand in for a registry: npm is offered the libraries of both platforms, and has to choose one.
@@ -63,7 +80,7 @@ install_node() {
     npm install --offline --no-audit --no-fund --cache cache --os "${node_platform%-*}" --cpu arm64 --libc glibc \
         "$packages/$1"/npm/ponos-ponos-[0-9]*.tgz
     diff <(ls node_modules/@ponos) <(printf '%s\n' ponos "ponos-$node_platform")
-    cp "$root/docs/programs/first/main.ts" main.mjs
+    with_url process.env.PONOS_URL <"$root/docs/programs/first/main.ts" >main.mjs
 }
 
 # From one module with both libraries, as a release has it.
@@ -80,7 +97,8 @@ get_go_module() {
     export GOPROXY=file://$PWD/goproxy GONOSUMDB=github.com/ponos-dev GOMODCACHE=$PWD/_modules GOFLAGS="-modcacherw -buildvcs=false"
     export CGO_ENABLED=1
     export GODEBUG=goindex=0 # the index remembers the files of a module by its path, also over a new installation
-    cp "$root/docs/programs/first/main.go" main.go
+    with_url givenURL <"$root/docs/programs/first/main.go" >main.go
+    echo 'package main; import "os"; var givenURL = os.Getenv("PONOS_URL")' >url.go
     go mod init user
     go get github.com/ponos-dev/ponos-go
 }
@@ -90,8 +108,7 @@ with_emulator() { LD_LIBRARY_PATH=$toolchains/emulator/usr/lib/x86_64-linux-gnu 
 
 prints_what_the_readme_says() {
     # This processor has none of the later extensions of arm64.
-    with_emulator timeout 600 qemu-aarch64 -cpu cortex-a53 -L "$toolchains/system-arm64" "$@" | tee printed
-    block README.md text | diff - printed
+    with_emulator on_each_engine qemu-aarch64 -cpu cortex-a53 -L "$toolchains/system-arm64" "$@"
 }
 
 linux_python() {
@@ -108,13 +125,13 @@ linux_node() {
 
 linux_go() {
     install_go linux-arm64
-    CC="aarch64-linux-gnu-gcc --sysroot=$toolchains/emulator" with_emulator go build -o main .
+    CGO_CFLAGS=--sysroot=$toolchains/emulator CGO_LDFLAGS=--sysroot=$toolchains/emulator with_emulator go_recipe arm64
     prints_what_the_readme_says main
 }
 
 musl_python() {
     install_python linux-x64-musl 3.11
-    timeout 600 "$toolchains/python-musl/python" -E main.py | diff <(block README.md text) -
+    on_each_engine "$toolchains/python-musl/python" -E main.py
 }
 
 # Unoptimised, the libraries for glibc and for musl are too large for one module.
@@ -128,9 +145,8 @@ musl_go() {
     enter linux-x64-musl go
     ln -s "$packages/linux-x64-musl/goproxy" .
     get_go_module
-    # On Alpine, gcc brings the unwinder.
-    go build -tags musl -ldflags "-linkmode=external -extldflags=-lunwind" -o main .
-    timeout 600 ./main | diff <(block README.md text) -
+    PATH=$(echo "$root"/target/packaging/lib/*/site-packages/ziglang):$PATH go_recipe musl
+    on_each_engine ./main
 }
 
 # missing_symbols LIBRARY: those that musl's loader does not find.
@@ -189,8 +205,9 @@ target_names() {
     for name in aarch64-unknown-linux-gnu linux/arm64/v8 linux_arm64 "Linux aarch64"; do diff <(platform_name "$name") - <<<linux-arm64; done
     for name in aarch64-apple-darwin darwin/arm64 osx-arm64 macOS-arm64; do diff <(platform_name "$name") - <<<macos-arm64; done
     for name in x86_64-unknown-linux-musl linux_amd64_musl "Alpine x86_64"; do diff <(platform_name "$name") - <<<linux-x64-musl; done
+    for name in x86_64-pc-windows-msvc win32-x64 win_amd64 windows/amd64; do diff <(platform_name "$name") - <<<windows-x64; done
     for name in arm64 x86_64-apple-darwin aarch64-unknown-linux-musl; do
-        grep "use linux-x64, linux-arm64, linux-x64-musl or macos-arm64" <(platform_of "$name" 2>&1)
+        grep "use linux-x64, linux-arm64, linux-x64-musl, macos-arm64 or windows-x64" <(platform_of "$name" 2>&1)
     done
 }
 

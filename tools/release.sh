@@ -46,8 +46,9 @@ crates() {
 
 add_platform() {
     platform_of "$1"
-    python3 tools/packaging/gomerge.py "$packages/$module" "$packages/$platform/$module"
     cp "$packages/$platform"/npm/ponos-ponos-[a-z]*.tgz "$packages/npm"
+    if [ "$platform" = windows-x64 ]; then return; fi
+    python3 tools/packaging/gomerge.py "$packages/$module" "$packages/$platform/$module"
     if [ -f "$packages/ponos-$version.jar" ]; then
         rm -rf "$staging/jar"
         python3 -m zipfile --extract "$packages/$platform/ponos-$version.jar" "$staging/jar"
@@ -97,7 +98,7 @@ if [ -n "${PONOS_GO_REPOSITORY:-}" ]; then
 fi
 for target in ${PONOS_PLATFORMS:-}; do
     platform_of "$target"
-    if [ ! -f "$packages/$platform/$module" ]; then
+    if [ ! -f "$packages/$platform/ponos-ponos-$version.tgz" ]; then
         echo "release: target/packages/$platform has no packages of $version; run PONOS_PROFILE=$PONOS_PROFILE make package TARGET=$platform" >&2
         exit 1
     fi

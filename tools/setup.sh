@@ -54,6 +54,8 @@ setup_luacheck() {
 
 setup_chromium() { system_package "${PONOS_CHROMIUM:-chromium}" chromium; }
 setup_ip() { system_package ip iproute2; }
+setup_mingw() { system_package x86_64-w64-mingw32-gcc gcc-mingw-w64-x86-64-win32; }
+setup_wine() { system_package wine wine; }
 setup_openssl() { system_package openssl openssl; }
 
 setup_jdk() {

@@ -61,26 +61,31 @@ jobs:
             !target/packages/ponos-go
           if-no-files-found: error
 
-  # No runner has musl, so these packages are built on one with glibc.
-  package-musl:
+  # No runner has musl, and the scripts need Unix. So these packages are built on Linux with glibc.
+  package-cross:
+    strategy:
+      matrix:
+        include:
+          - { platform: linux-x64-musl, triple: x86_64-unknown-linux-musl }
+          - { platform: windows-x64, triple: x86_64-pc-windows-gnu }
     runs-on: ubuntu-24.04
     env:
       PONOS_PROFILE: fat
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/toolchains
-      - run: rustup target add x86_64-unknown-linux-musl
-      - run: make package TARGET=linux-x64-musl
+      - run: rustup target add ${{ matrix.triple }}
+      - run: make package TARGET=${{ matrix.platform }}
       - uses: actions/upload-artifact@v5
         with:
-          name: linux-x64-musl
-          path: target/packages/linux-x64-musl
+          name: ${{ matrix.platform }}
+          path: target/packages/${{ matrix.platform }}
           if-no-files-found: error
 
   # One job for each registry, so that a failed upload can be repeated alone.
   publish:
     if: github.event_name == 'push'
-    needs: [test, package, package-musl]
+    needs: [test, package, package-cross]
     strategy:
       fail-fast: false
       matrix:
@@ -97,6 +102,7 @@ jobs:
       - uses: ./.github/actions/toolchains
       - uses: actions/download-artifact@v6
         with:
+          pattern: "{linux,macos,windows}-*"
           path: target/packages
       - if: matrix.registry == 'go'
         uses: actions/checkout@v5
@@ -108,7 +114,7 @@ jobs:
       - name: Combine the tested packages
         env:
           PONOS_BUILT: 1
-          PONOS_PLATFORMS: linux-arm64 linux-x64-musl macos-arm64
+          PONOS_PLATFORMS: linux-arm64 linux-x64-musl macos-arm64 windows-x64
           PONOS_GO_REPOSITORY: ${{ matrix.registry == 'go' && 'target/ponos-go' || '' }}
         run: |
           mv target/packages/linux-x64/* target/packages
@@ -142,7 +148,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md." \
-            target/pypi/* target/packages/{npm/*.tgz,*.jar,ponos-crates-*.tar.gz}
+            target/pypi/* target/packages/{npm/*.tgz,*.jar,windows-x64/*.zip,ponos-crates-*.tar.gz}
 
   manual:
     if: github.event_name == 'push'

@@ -6,7 +6,6 @@
 //! A caller that waits [takes](take) the answers itself, when a file descriptor is readable. That is one wake-up.
 //! The answers that nobody waits for are handed over by a thread of their own.
 
-use std::os::fd::RawFd;
 use std::sync::OnceLock;
 use std::thread;
 
@@ -32,7 +31,7 @@ static QUEUES: OnceLock<Queues> = OnceLock::new();
 
 /// Starts a thread of this name that gives `deliver` the batches of answers which are called back. Returns the file descriptor that is
 /// readable when there are others to [`take`]. Later calls change nothing.
-pub fn start(name: &str, deliver: impl Fn(&[u8]) + Send + 'static) -> Option<RawFd> {
+pub fn start(name: &str, deliver: impl Fn(&[u8]) + Send + 'static) -> Option<i32> {
     let run = move || {
         let queue = &QUEUES.wait().called_back;
         loop {

@@ -62,6 +62,7 @@ mod stopped;
 #[cfg(test)]
 mod stream_tests;
 pub mod submit;
+mod system;
 mod task;
 pub mod waited;
 pub mod watched;

@@ -1,7 +1,6 @@
 //! The calls of an event loop that watches file descriptors.
 
 use std::io;
-use std::os::fd::RawFd;
 
 use ponos::Result;
 
@@ -28,7 +27,7 @@ impl<W> Watched<W> {
     }
 
     /// What the loop has to watch.
-    pub fn fd(&self) -> RawFd {
+    pub fn fd(&self) -> i32 {
         self.bell.fd()
     }
 

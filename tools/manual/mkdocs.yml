@@ -113,6 +113,7 @@ nav:
           - reference/sidecar.md
       - Languages:
           - languages.md
+          - platforms.md
           - languages/python.md
           - languages/node.md
           - languages/go.md

@@ -21,18 +21,30 @@ END
     chmod +x "$1/bin/rustc"
 }
 
+# conda-forge has no standard library for musl or MinGW, so cargo compiles it from its source.
+builds_standard_library() { [[ $platform == *-musl || $platform == windows-* ]]; }
+
+# Cargo does not compile the two objects that begin and end each program for Windows.
+windows_startup_objects() {
+    local name libraries=$1/lib/rustlib/$triple/lib
+    mkdir -p "$libraries"
+    for name in rsbegin rsend; do
+        RUSTC_BOOTSTRAP=1 "$1/bin/rustc" --target "$triple" --emit obj -o "$libraries/$name.o" "$1/lib/rustlib/src/rust/library/rtstartup/$name.rs"
+    done
+}
+
 # Without dependencies, which are a second gcc.
 rust_from_conda() {
     local library=rust-std-$triple
-    # conda-forge has no standard library for musl, so cargo compiles it from its source.
-    if [[ $platform == *-musl ]]; then library="rust-src"; fi
+    if builds_standard_library; then library="rust-src"; fi
     micromamba create --yes --quiet --prefix "$1" --channel conda-forge --no-deps \
         "rust=$cross_rust" "rust-std-x86_64-unknown-linux-gnu=$cross_rust" "$library=$cross_rust"
+    if [ "$platform" = windows-x64 ]; then windows_startup_objects "$1"; fi
 }
 
 fetch_rust() {
     local source=conda client=micromamba
-    if [[ $triple == *-gnu ]]; then source=debian client=apt-get; fi
+    if [[ $triple == *-linux-gnu ]]; then source=debian client=apt-get; fi
     if [ "$(uname -sm)" != "Linux x86_64" ] || ! command -v "$client" >/dev/null; then
         echo "package: Rust lacks the target $triple: run \`rustup target add $triple\`, or build on Debian 12 x86-64 with $client" >&2
         exit 1
@@ -43,20 +55,32 @@ fetch_rust() {
     touch "$1/complete"
 }
 
+mingw_toolchain() {
+    tools/setup.sh mingw
+    # napi insists on a library of Node, although the addon finds all its functions when it is loaded.
+    export LIBNODE_PATH=$PWD/target/toolchains/libnode
+    mkdir -p "$LIBNODE_PATH"
+    printf '!<arch>\n' >"$LIBNODE_PATH/libnode.a"
+    touch "$LIBNODE_PATH/libnode.dll"
+}
+
 cross_toolchain() {
     local rust=$PWD/target/toolchains/rust-$cross_rust-$platform unwinder=$PWD/target/toolchains/unwinder-$platform
     if [ ! -d "$(rustc --print target-libdir --target "$triple")" ]; then
         [ -e "$rust/complete" ] || fetch_rust "$rust"
         export RUSTC=$rust/bin/rustc
-        if [[ $platform == *-musl ]]; then export RUSTC_BOOTSTRAP=1 CARGO_UNSTABLE_BUILD_STD=std; fi
+        if builds_standard_library; then export RUSTC_BOOTSTRAP=1 CARGO_UNSTABLE_BUILD_STD=std; fi
     fi
-    if [ "$platform" = macos-arm64 ]; then
+    export CARGO_BUILD_TARGET=$triple
+    if [ "$platform" = windows-x64 ]; then
+        mingw_toolchain
+        return
+    elif [ "$platform" = macos-arm64 ]; then
         python3 tools/packaging/frameworks.py target/toolchains/frameworks
-    elif [[ $triple == *-gnu ]]; then
+    elif [[ $triple == *-linux-gnu ]]; then
         [ -d "$unwinder/usr" ] || tools/packaging/debian.sh "$unwinder" "${go_platform#*_}" libgcc-s1
         PONOS_UNWINDER=$(find "$unwinder" -name libgcc_s.so.1)
         export PONOS_UNWINDER
     fi
     export "CC_${triple//-/_}=$PWD/tools/packaging/zig.sh" "AR_${triple//-/_}=$PWD/target/packaging/bin/python -m ziglang ar"
-    export CARGO_BUILD_TARGET=$triple
 }

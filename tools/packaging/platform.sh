@@ -15,12 +15,14 @@ export MACOSX_DEPLOYMENT_TARGET=11.0
 platform_name() {
     local words
     words=$(printf '%s\n' "$1" | tr '[:upper:]' '[:lower:]' |
-        sed -E 's,[/_ ],-,g; s/aarch64/arm64/; s/x86-64|amd64/x64/; s/(apple-)?darwin|macosx?|osx|mac/macos/; s/-unknown//; s/-(gnu|v8)$//')
+        sed -E 's,[/_ ],-,g; s/aarch64/arm64/; s/x86-64|amd64/x64/; s/(apple-)?darwin|macosx?|osx|mac/macos/; s/-unknown//; s/-(gnu|msvc|v8)$//' |
+        sed -E 's/pc-windows/windows/; s/^win(32)?-/windows-/')
     case $words in
     linux-x64 | x64-linux) echo linux-x64 ;;
     linux-arm64 | arm64-linux) echo linux-arm64 ;;
     linux-x64-musl | x64-linux-musl | alpine-x64 | musllinux-x64) echo linux-x64-musl ;;
     macos-arm64 | arm64-macos) echo macos-arm64 ;;
+    windows-x64 | x64-windows) echo windows-x64 ;;
     *) echo other ;;
     esac
 }
@@ -46,9 +48,12 @@ platform_of() {
         triple=aarch64-apple-darwin zig_target=aarch64-macos.$MACOSX_DEPLOYMENT_TARGET-none suffix=dylib
         wheel_platform=macosx_${MACOSX_DEPLOYMENT_TARGET/./_}_arm64 node_platform=darwin-arm64 go_platform=darwin_arm64 jna_platform=darwin-aarch64
         ;;
+    windows-x64)
+        triple=x86_64-pc-windows-gnu suffix=dll wheel_platform=win_amd64 node_platform=win32-x64
+        ;;
     other)
         if [ -n "$1" ]; then
-            echo "unknown TARGET '$1': use linux-x64, linux-arm64, linux-x64-musl or macos-arm64. On another Unix, install from source; see the README" >&2
+            echo "unknown TARGET '$1': use linux-x64, linux-arm64, linux-x64-musl, macos-arm64 or windows-x64. On another Unix, install from source; see the README" >&2
             exit 2
         fi
         triple=$host

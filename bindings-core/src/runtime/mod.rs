@@ -6,7 +6,7 @@
 
 mod woken;
 
-use std::mem::{ManuallyDrop, MaybeUninit};
+use std::mem::ManuallyDrop;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::thread::{self, ThreadId};
@@ -17,6 +17,7 @@ use parking_lot::Mutex;
 use ponos::{Error, Result};
 use tokio::runtime::{Builder, Handle, Runtime};
 
+use crate::system::{after_fork, block_broken_pipes};
 use woken::Woken;
 
 pub(crate) use woken::Polled;
@@ -51,10 +52,10 @@ pub(crate) fn watch_forks() {
     if WATCHED.load(Ordering::Relaxed) || WATCHED.swap(true, Ordering::SeqCst) {
         return;
     }
-    // SAFETY: the handler is a plain function that is safe to run in a forked child: it touches two atomics.
+    // SAFETY: the handler touches only two atomics.
     #[allow(unsafe_code, reason = "there is no safe way to hear of a fork")]
-    let registered = unsafe { libc::pthread_atfork(None, None, Some(in_child)) };
-    if registered != 0 {
+    let is_registered = unsafe { after_fork(in_child) };
+    if !is_registered {
         tracing::warn!("forks will not be noticed");
     }
 }
@@ -165,19 +166,6 @@ fn build() -> std::io::Result<Runtime> {
     builder.on_thread_start(block_broken_pipes).build()
 }
 
-/// Makes a write to a lost connection an error on this thread, and not a signal as well. Rust and Python ignore that signal; a Go
-/// program would end by it, because Go does not know this thread.
-fn block_broken_pipes() {
-    let mut signals = MaybeUninit::uninit();
-    // SAFETY: the set is made by the first call, and the last one changes nothing but the mask of this thread.
-    #[allow(unsafe_code, reason = "the standard library has no masks of signals")]
-    unsafe {
-        libc::sigemptyset(signals.as_mut_ptr());
-        libc::sigaddset(signals.as_mut_ptr(), libc::SIGPIPE);
-        libc::pthread_sigmask(libc::SIG_BLOCK, signals.as_ptr(), std::ptr::null_mut());
-    }
-}
-
 /// Ends the runtime, for the end of the process: other threads of the host begin no more calls, those they are in are
 /// waited for, calls in flight are dropped, later ones fail.
 #[allow(clippy::disallowed_methods, reason = "it waits for threads of the host, on no protocol's time")]
@@ -242,6 +230,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[cfg(unix)]
     fn a_lost_connection_does_not_end_a_process_that_does_not_ignore_signals() {
         use std::io::{ErrorKind, IoSlice, Write};
         // SAFETY: this is what a process begins with; no other test relies on more.

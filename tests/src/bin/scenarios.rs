@@ -1,9 +1,10 @@
-//! Runs the scenarios of tests/spec in each language: `scenarios [--quick|--rest|--parts] [language…] [file…]`.
+//! Runs the scenarios of tests/spec in each language: `scenarios [--quick|--rest|--parts|--engines] [language…] [file…]`.
 //!
 //! Rust plays on every engine. A binding sees no engine, so the other languages play each scenario once, on Redis if it makes
 //! sense there. With `PONOS_FULL=1` all play on every engine.
 //! `--quick` selects the plays of `make test`, and `--rest` all others.
 //! `--parts` plays those of pools and streams with four parts, in memory and on a Cluster.
+//! `--engines` lets each language play on the four engines, for the packages of a platform that Rust's driver does not run on.
 
 use std::cell::OnceCell;
 use std::process::ExitCode;
@@ -30,6 +31,7 @@ enum Share {
     Quick,
     Rest,
     Parts,
+    Engines,
     All,
 }
 
@@ -39,6 +41,7 @@ impl Share {
             Some("--quick") => Self::Quick,
             Some("--rest") => Self::Rest,
             Some("--parts") => Self::Parts,
+            Some("--engines") => Self::Engines,
             _ => Self::All,
         }
     }
@@ -47,7 +50,7 @@ impl Share {
         match self {
             Self::Quick => is_quick,
             Self::Rest => !is_quick,
-            Self::All | Self::Parts => true,
+            Self::All | Self::Parts | Self::Engines => true,
         }
     }
 }
@@ -123,7 +126,7 @@ fn plays(files: &[File], program: &Program, servers: &Servers, share: Share) -> 
             let has_parts = matches!(share, Share::Parts);
             let played = if has_parts { with_parts(file, scenario) } else { Some(scenario.clone()) };
             let Some(scenario) = &played else { continue };
-            let mut engines = engines(language, file, scenario);
+            let mut engines = engines(language, file, scenario, share);
             if has_parts && !ponos_tests::is_full() {
                 engines.retain(|engine| matches!(engine, Engine::Memory | Engine::Cluster));
             }
@@ -152,14 +155,14 @@ fn plays_on_all_engines(language: Language) -> bool {
     language == Language::Rust || ponos_tests::is_full()
 }
 
-fn engines(language: Language, file: &File, scenario: &Scenario) -> Vec<Engine> {
-    let on_all = plays_on_all_engines(language);
+fn engines(language: Language, file: &File, scenario: &Scenario, share: Share) -> Vec<Engine> {
+    let on_all = plays_on_all_engines(language) || matches!(share, Share::Engines);
     let is_ring = file.name.starts_with("ring");
     let fits_memory = scenario.is_for("memory");
     let fits_redis = scenario.is_for("redis");
     let needs_sql = !fits_redis && !fits_memory;
     let on_sql = !is_ring && (on_all || needs_sql);
-    let on_topologies = on_all && fits_redis && scenario.server.is_none() && !is_ring;
+    let on_topologies = plays_on_all_engines(language) && fits_redis && scenario.server.is_none() && !is_ring;
     let choices = [
         (Engine::Sqlite, on_sql && scenario.is_for("sqlite")),
         (Engine::Postgres, on_sql && scenario.is_for("postgres")),

@@ -29,7 +29,8 @@ impl Program {
     /// # Errors
     /// What is missing, or that it does not build.
     pub fn prepare(language: Language, root: &Path) -> Result<Self, String> {
-        let installed = root.join("target/installed");
+        let installed =
+            std::env::var_os("PONOS_INSTALLED").map_or_else(|| root.join("target/installed"), PathBuf::from);
         let here = std::env::current_exe().map_err(|error| error.to_string())?;
         // `scenarios` and `cross` may run side by side, so each has its own copies.
         let own = format!("driver-of-{}", here.file_name().unwrap_or_default().display());

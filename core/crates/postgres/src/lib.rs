@@ -21,6 +21,7 @@ pub mod schema;
 mod server;
 mod sessions;
 mod socket;
+mod system;
 mod target;
 mod test_clock;
 

@@ -6,6 +6,8 @@ use ponos_base::text;
 use ponos_base::url::{Keywords, PostgresUrl};
 use ponos_model::error::{Error, Result, quoted};
 
+use crate::system;
+
 const VARIABLES: [(&str, &str); 25] = [
     ("PGHOST", "host"),
     ("PGHOSTADDR", "hostaddr"),
@@ -56,11 +58,6 @@ fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
-/// A file in the user's home folder.
-pub(crate) fn in_home(name: &str) -> PathBuf {
-    std::env::home_dir().unwrap_or_default().join(name)
-}
-
 /// Adds what the URL leaves open: first from its service, then from the environment, then the defaults.
 pub(crate) fn complete(mut keywords: Keywords) -> Result<Keywords> {
     let service = keywords.get("service").cloned().or_else(|| variable("PGSERVICE"));
@@ -108,7 +105,7 @@ fn refuse_missing_checks(keywords: &Keywords) -> Result<()> {
 }
 
 fn read_service(name: &str) -> Result<Keywords> {
-    let own = variable("PGSERVICEFILE").map_or_else(|| in_home(".pg_service.conf"), PathBuf::from);
+    let own = variable("PGSERVICEFILE").map_or_else(system::service_file, PathBuf::from);
     let folder = variable("PGSYSCONFDIR").unwrap_or_else(|| "/etc/postgresql-common".to_owned());
     let files = [own, Path::new(&folder).join("pg_service.conf")];
     for file in &files {
@@ -149,10 +146,8 @@ fn is_of_a_service(keyword: &str) -> bool {
 
 /// The password for a host, a port, a database and a user. The file is read each time, so a token in it can be renewed.
 pub(crate) fn stored_password(keywords: &Keywords, wanted: [&str; 4]) -> Option<String> {
-    use std::os::unix::fs::PermissionsExt;
-
-    let file = keywords.get("passfile").map_or_else(|| in_home(".pgpass"), PathBuf::from);
-    if file.metadata().ok()?.permissions().mode() & 0o077 != 0 {
+    let file = keywords.get("passfile").map_or_else(system::password_file, PathBuf::from);
+    if !system::is_private(&file.metadata().ok()?) {
         ponos_engine::log!(warn, file = %file.display(), "the password file is not used, because others may read it: run chmod 600");
         return None;
     }

@@ -8,12 +8,14 @@ use std::time::Duration;
 
 use socket2::{SockRef, TcpKeepalive};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::net::{TcpSocket, TcpStream, UnixStream};
+use tokio::net::{TcpSocket, TcpStream};
+
+use crate::system::LocalSocket;
 
 /// The system of a receiver takes at least this much that its program has not read.
 const LEAST_WINDOW_BYTES: usize = 32 << 10;
 
-pub(crate) type AnySocket = tokio_util::either::Either<Tcp, UnixStream>;
+pub(crate) type AnySocket = tokio_util::either::Either<Tcp, LocalSocket>;
 
 #[derive(Clone)]
 pub(crate) struct TcpSettings {

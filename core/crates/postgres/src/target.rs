@@ -11,7 +11,6 @@ use ponos_base::tls::{self, Check};
 use ponos_base::url::{Keywords, TlsFiles};
 use ponos_model::error::{Error, ErrorCode, Result, quoted};
 use socket2::TcpKeepalive;
-use tokio::net::UnixStream;
 use tokio_postgres::config::{ChannelBinding, SslMode, SslNegotiation};
 use tokio_postgres::tls::{MakeTlsConnect, TlsConnect};
 use tokio_postgres::{AsyncMessage, Client, Config, NoTls};
@@ -20,9 +19,7 @@ use tokio_postgres_rustls::MakeRustlsConnect;
 use crate::errors::{is_refused_login, of_driver};
 use crate::libpq;
 use crate::socket::{AnySocket, Tcp, TcpSettings};
-
-/// The folders in which builds of Postgres have their socket.
-const SOCKET_FOLDERS: [&str; 2] = ["/var/run/postgresql", "/tmp"];
+use crate::system::{self, SOCKET_FOLDERS};
 
 /// The time for which sent bytes may stay unacknowledged. A primary whose machine is gone ends no connection.
 const UNACKNOWLEDGED: Duration = Duration::from_secs(2);
@@ -121,20 +118,12 @@ fn hosts_of(keywords: &Keywords) -> Result<Vec<Host>> {
         let port = Some(ports[index % ports.len()]).filter(|port| !port.is_empty());
         let port = port.map_or(Ok(5432), |port| parsed("port", port))?;
         let address = given(&addresses).map(|address| parsed("hostaddr", &address)).transpose()?;
-        let name =
-            given(&names).or_else(|| given(&addresses)).unwrap_or_else(|| socket_folder(port).to_owned());
+        let name = given(&names)
+            .or_else(|| given(&addresses))
+            .unwrap_or_else(|| system::default_host(port).to_owned());
         Ok(Host { name, address: address.map(|address| SocketAddr::new(address, port)), port })
     };
     (0..count).map(host).collect()
-}
-
-fn socket_in(folder: &str, port: u16) -> PathBuf {
-    Path::new(folder).join(format!(".s.PGSQL.{port}"))
-}
-
-fn socket_folder(port: u16) -> &'static str {
-    let has_socket = |folder: &&str| socket_in(folder, port).exists();
-    SOCKET_FOLDERS.into_iter().find(has_socket).unwrap_or(SOCKET_FOLDERS[0])
 }
 
 fn tcp_settings_of(keywords: &Keywords) -> Result<TcpSettings> {
@@ -225,7 +214,7 @@ impl Target {
 
     /// A file of TLS: the one that a keyword names, or libpq's default if that exists.
     fn file(&self, keyword: &str, default: &str) -> Option<PathBuf> {
-        let default = || Some(libpq::in_home(".postgresql").join(default)).filter(|file| file.exists());
+        let default = || Some(system::certificate_folder().join(default)).filter(|file| file.exists());
         self.keywords.get(keyword).map(PathBuf::from).or_else(default)
     }
 
@@ -321,9 +310,7 @@ impl Target {
         let failed = |error: std::io::Error| Error::unavailable(error.to_string());
         Ok(match host.address {
             Some(address) => AnySocket::Left(Tcp::connect(address, &self.tcp).await.map_err(failed)?),
-            None => {
-                AnySocket::Right(UnixStream::connect(socket_in(&host.name, host.port)).await.map_err(failed)?)
-            }
+            None => AnySocket::Right(system::connect_local(&host.name, host.port).await?),
         })
     }
 }

@@ -7,8 +7,8 @@ use ponos_model::error::{ErrorKind, Result};
 
 use crate::connection::Connection;
 use crate::errors::{about, of_io, of_sqlite};
-use crate::fork;
 use crate::sibling::sibling;
+use crate::system::fork;
 
 /// After this many instructions of SQLite, which copy a few rows, a fork may happen.
 const INSTRUCTIONS_BETWEEN_FORKS: c_int = 16;
@@ -45,7 +45,7 @@ pub(crate) fn write(source: Connection, copy: &Path) -> Result<()> {
     })
 }
 
-/// Between two instructions SQLite holds no mutex, and a child does not inherit the [locks of the snapshot](crate::index_locks).
+/// Between two instructions SQLite holds no mutex, and a child does not inherit the locks of the snapshot.
 #[expect(unsafe_code, reason = "the progress handler is a C interface")]
 fn allow_forks(sql: &rusqlite::Connection) {
     extern "C" fn give_way(_: *mut c_void) -> c_int {

@@ -1,6 +1,7 @@
 //! A connection to the file, and the first one's work on a new or restored file.
-#![allow(unsafe_code, reason = "its locks and the system's error are behind the C interface of SQLite")]
+#![allow(unsafe_code, reason = "the system's error is behind the C interface of SQLite")]
 
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -16,12 +17,11 @@ use rusqlite::config::DbConfig;
 use rusqlite::{ErrorCode, OpenFlags, ffi};
 
 use crate::errors::{self, about, damaged, of_io, of_sqlite};
-use crate::guards::Guards;
 use crate::header::{APPLICATION_ID, FORMAT_VERSION, Header, LEAST_COOKIE, check_format};
-use crate::index_locks::IndexLocks;
 use crate::rows::{self, Rows};
 use crate::sibling::sibling;
-use crate::{commits, files, fork, run};
+use crate::system::{Guards, Sql, disk, fork};
+use crate::{commits, files, run};
 
 /// Older versions of SQLite can lose commits in a checkpoint.
 const OLDEST_SQLITE: i32 = 3_051_003;
@@ -38,8 +38,6 @@ const BEGIN_WAIT: Duration = Duration::from_millis(8);
 const SETTINGS: &str = "
     PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA cache_size = -8192;
     PRAGMA wal_autocheckpoint = 2000; PRAGMA journal_size_limit = 16777216;";
-
-const HAS_FOREIGN_TABLES: &str = "SELECT count(*) > 0 FROM sqlite_schema WHERE tbl_name NOT IN ('rows', 'large', 'commits', 'state') AND tbl_name NOT LIKE 'sqlite%'";
 
 /// The time and the run, which the connections of a client share.
 #[derive(Default)]
@@ -63,9 +61,7 @@ impl Clock {
 }
 
 pub(crate) struct Connection {
-    sql: Option<rusqlite::Connection>,
-    /// Absent while the file has no log.
-    locks: Option<Arc<IndexLocks>>,
+    sql: Sql,
     pub(crate) guards: Arc<Guards>,
     pub(crate) path: PathBuf,
     pub(crate) clock: Arc<Clock>,
@@ -76,16 +72,11 @@ pub(crate) struct Connection {
 impl Connection {
     fn new(path: &Path, guards: Arc<Guards>, clock: Arc<Clock>) -> Result<Self> {
         static OPENED: AtomicU64 = AtomicU64::new(0);
-        let index = guards.lend_index(path).map_err(|error| of_io(path, error))?;
-        let pass = fork::enter();
         let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
-        let sql =
-            rusqlite::Connection::open_with_flags(path, flags).map_err(|error| of_sqlite(path, error))?;
-        // SAFETY: the connection is new, and `drop` closes it first.
-        let locks = index.map(|index| unsafe { IndexLocks::install(&sql, index) });
-        drop(pass);
+        let opened = Sql::open(path, flags, &guards).map_err(|error| of_io(path, error))?;
+        let sql = opened.map_err(|error| of_sqlite(path, error))?;
         let salt = OPENED.fetch_add(1, Ordering::Relaxed) << u32::BITS;
-        let connection = Self { sql: Some(sql), locks, guards, path: path.to_owned(), clock, salt };
+        let connection = Self { sql, guards, path: path.to_owned(), clock, salt };
         connection.with(|sql| {
             sql.busy_timeout(BUSY_WAIT)?;
             sql.set_prepared_statement_cache_capacity(32);
@@ -169,12 +160,14 @@ impl Connection {
         work: impl FnOnce(&rusqlite::Connection) -> rusqlite::Result<T>,
     ) -> Result<T> {
         let _pass = fork::enter();
-        let sql = self.sql.as_ref().expect("the connection is open until the drop");
+        let sql = self.sql.get();
         let outcome = work(sql).map_err(|error| {
             // SAFETY: the connection is open.
             let of_system = unsafe { ffi::sqlite3_system_errno(sql.handle()) };
+            let is_over_quota =
+                io::Error::from_raw_os_error(of_system).kind() == io::ErrorKind::QuotaExceeded;
             // SQLite takes only a full disk for full, and not a user's quota.
-            if error.sqlite_error_code() == Some(ErrorCode::SystemIoFailure) && of_system == libc::EDQUOT {
+            if error.sqlite_error_code() == Some(ErrorCode::SystemIoFailure) && is_over_quota {
                 return errors::over_quota(&self.path).with_maybe_applied(errors::may_follow_commit(&error));
             }
             of_sqlite(&self.path, error)
@@ -201,22 +194,6 @@ impl Connection {
     }
 }
 
-impl Drop for Connection {
-    fn drop(&mut self) {
-        let is_shared = self.locks.is_some()
-            && self.with(|sql| sql.query_row(HAS_FOREIGN_TABLES, [], |row| row.get(0))).unwrap_or(false);
-        // With its last connection SQLite closes the files, which would end the locks of another library in this process.
-        if is_shared && !self.guards.has_lasting_connection.swap(true, Ordering::SeqCst) {
-            return std::mem::forget((self.sql.take(), self.locks.take(), self.guards.clone()));
-        }
-        let pass = fork::enter();
-        self.sql = None;
-        if let Some(locks) = self.locks.take().and_then(Arc::into_inner) {
-            self.guards.take_back(locks.index, &pass);
-        }
-    }
-}
-
 pub(crate) fn execute(sql: &rusqlite::Connection, statement: &str) -> rusqlite::Result<()> {
     sql.prepare_cached(statement)?.execute([]).map(drop)
 }
@@ -235,9 +212,8 @@ pub(crate) fn format(sql: &rusqlite::Connection) -> rusqlite::Result<u32> {
 
 /// The bytes that can still be written, and how many of them are kept for finishing work. The file never shrinks, so its free pages count.
 pub(crate) fn room(sql: &rusqlite::Connection, path: &Path) -> rusqlite::Result<(u64, u64)> {
-    let Ok(disk) = rustix::fs::statvfs(path) else { return Ok((u64::MAX, 0)) };
-    let reserve = RESERVE.min(disk.f_blocks.saturating_mul(disk.f_frsize) / 4);
-    let mut free = disk.f_bavail.saturating_mul(disk.f_frsize);
+    let Ok((mut free, size)) = disk::free_and_total_bytes(path) else { return Ok((u64::MAX, 0)) };
+    let reserve = RESERVE.min(size / 4);
     if free < 4 * reserve {
         let unused = "SELECT freelist_count * page_size FROM pragma_freelist_count, pragma_page_size";
         free += sql.prepare_cached(unused)?.query_row([], |row| row.get::<_, i64>(0))? as u64;

@@ -1,6 +1,5 @@
 //! The writer of a file: it runs commands on a buffer, and commits their writes together.
 
-use std::os::unix::fs::MetadataExt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::sync::Arc;
@@ -22,10 +21,10 @@ use crate::connection::{self, Clock, Connection, execute};
 use crate::errors::{self, of_io};
 use crate::files::{self, Files};
 use crate::gathering::can_gather;
-use crate::guards::Guards;
 use crate::lock_file::{LockFile, Notes, WriteLock};
 use crate::rows::Rows;
 use crate::run::{self, Origin};
+use crate::system::{Guards, disk};
 use crate::{header, path};
 
 /// After this long a transaction takes no more commands, so that other processes get their turn.
@@ -105,7 +104,7 @@ impl Database {
         let commits = connection.with(Commits::at_end)?;
         let is_restored = turns.notes().commit.is_none_or(|noted| noted > commits.last);
         let origin = is_first.then_some(Origin { inode: guards.inode, is_restored });
-        let boot = run::boot_id();
+        let boot = disk::boot_id();
         let run = connection.with(|sql| run::join(sql, origin, boot, url.flushes))?;
         connection.clock.run.store(run, Ordering::SeqCst);
         let files = Files::new(path, &guards)?;
@@ -290,7 +289,7 @@ impl Database {
         if let Ok(turn) = self.turns.take() {
             _ = (0..RESCUE_ATTEMPTS).any(|_| self.empty_log(&turn));
         }
-        guards.database.metadata().is_ok_and(|file| file.nlink() > 0)
+        disk::has_name(&guards.database)
     }
 
     /// SQLite's own checkpoints do not wait, so readers that overlap can keep the log from ever beginning again.

@@ -5,10 +5,9 @@ use std::path::Path;
 
 use ponos_model::error::{Error, ErrorKind};
 use rusqlite::{ErrorCode, ffi};
-use rustix::fs::{Access, access};
-use rustix::io::Errno;
 
 use crate::sibling::sibling;
+use crate::system::disk;
 
 /// An error about the file. `what` continues a sentence that begins with its path.
 pub(crate) fn about(path: &Path, kind: ErrorKind, what: &str) -> Error {
@@ -79,7 +78,7 @@ pub(crate) fn of_io(path: &Path, error: io::Error) -> Error {
 fn forbidden(path: &Path, error: &dyn std::fmt::Display) -> Error {
     let mut files =
         [path.to_owned()].into_iter().chain(["lock", "shm", "wal"].map(|suffix| sibling(path, suffix)));
-    let at_fault = files.find(|file| access(file, Access::READ_OK | Access::WRITE_OK) == Err(Errno::ACCESS));
+    let at_fault = files.find(|file| disk::is_forbidden(file));
     let what = format!(
         "cannot be written ({error}): this user has to write the database, its -lock, -shm and -wal, and their folder"
     );

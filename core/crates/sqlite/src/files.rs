@@ -1,14 +1,14 @@
 //! Notices that the files of an open database were deleted, moved, replaced or overwritten.
 
-use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use ponos_model::error::{ErrorCode, ErrorKind, Result};
 
 use crate::errors::{about, of_io};
-use crate::guards::Guards;
 use crate::header::Header;
 use crate::sibling::sibling;
+use crate::system::Guards;
+use crate::system::disk::place_of;
 
 /// The files as they were when the database was opened.
 pub(crate) struct Files {
@@ -17,27 +17,9 @@ pub(crate) struct Files {
     pub(crate) cookie: u32,
 }
 
-struct Place {
-    inode: u64,
-    bytes: u64,
-}
-
-fn place_of(file: &Path) -> Option<Place> {
-    // Once the times of a file are read, Linux stores new ones at its next write. That can make each flush write the inode too.
-    #[cfg(target_os = "linux")]
-    {
-        use rustix::fs::{AtFlags, CWD, StatxFlags, statx};
-
-        if let Ok(found) = statx(CWD, file, AtFlags::empty(), StatxFlags::INO | StatxFlags::SIZE) {
-            return Some(Place { inode: found.stx_ino, bytes: found.stx_size });
-        }
-    }
-    file.metadata().ok().map(|found| Place { inode: found.ino(), bytes: found.len() })
-}
-
 /// Returns the size of a file, if it is still in its place.
 pub(crate) fn check_place(file: &Path, inode: u64) -> Result<u64> {
-    let found = place_of(file).filter(|found| found.inode == inode);
+    let found = place_of(file).ok().filter(|found| found.inode == inode);
     let what =
         "was deleted, moved or replaced while in use: put it back, or start a program that creates a new one";
     found.map(|found| found.bytes).ok_or_else(|| about(file, ErrorKind::Unavailable, what))
@@ -46,11 +28,7 @@ pub(crate) fn check_place(file: &Path, inode: u64) -> Result<u64> {
 /// Refuses a log that was cut short. SQLite would write behind the hole, and move its zeros into the database.
 pub(crate) fn check_log(path: &Path, guards: &Guards) -> Result<()> {
     let log = sibling(path, "wal");
-    let Some(header) = guards.index_header() else { return Ok(()) };
-    // A checkpoint changes the header before it empties the log.
-    if place_of(&log).is_some_and(|log| log.bytes < header.log_bytes())
-        && guards.index_header() == Some(header)
-    {
+    if guards.is_log_cut(&log) {
         return Err(
             about(&log, ErrorKind::Unavailable, "was emptied while in use").with_code(ErrorCode::Outage)
         );
@@ -62,7 +40,7 @@ impl Files {
     pub(crate) fn new(path: &Path, guards: &Guards) -> Result<Self> {
         let mut inodes = vec![(path.to_owned(), guards.inode)];
         for file in ["shm", "lock", "wal"].map(|suffix| sibling(path, suffix)) {
-            let inode = file.metadata().map_err(|error| of_io(&file, error))?.ino();
+            let inode = place_of(&file).map_err(|error| of_io(&file, error))?.inode;
             inodes.push((file, inode));
         }
         let header = Header::read(&guards.database).map_err(|error| of_io(path, error))?;

@@ -1,7 +1,6 @@
 //! The header of a file, and the files that are refused before SQLite or a lock file touches them.
 
 use std::fs::File;
-use std::os::unix::fs::FileExt;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -9,9 +8,9 @@ use ponos_model::error::{ErrorCode, ErrorKind, Result};
 use ponos_store::records::u32_at;
 
 use crate::errors::{about, of_io};
-use crate::guards::Guards;
 use crate::lock_file::Notes;
 use crate::sibling::sibling;
+use crate::system::{Guards, disk};
 
 /// The format of the file, as its `user_version`.
 pub(crate) const FORMAT_VERSION: u32 = 1;
@@ -30,7 +29,7 @@ pub(crate) struct Header([u8; 100]);
 impl Header {
     pub(crate) fn read(file: &File) -> std::io::Result<Self> {
         let mut bytes = [0; 100];
-        file.read_at(&mut bytes, 0).map(|_| Self(bytes))
+        disk::read_at(file, &mut bytes, 0).map(|_| Self(bytes))
     }
 
     /// Whether it has a write-ahead log. A backup has none until it is opened.
@@ -78,8 +77,7 @@ pub(crate) fn check(path: &Path, guards: &Arc<Guards>) -> Result<()> {
         return check_format(path, header.format());
     }
     let what = if is_sqlite {
-        // Closing the file would end the locks of that program, if it is this process.
-        std::mem::forget(guards.clone());
+        guards.keep_foreign_locks();
         "is the database of another program: give ponos a file of its own"
     } else if header.0.starts_with(b"ponos export") {
         "is an export: load it into a new file with `ponos import`"
@@ -91,7 +89,7 @@ pub(crate) fn check(path: &Path, guards: &Arc<Guards>) -> Result<()> {
 
 fn has_own_table(file: &File) -> bool {
     let mut start = vec![0; LARGEST_PAGE_BYTES];
-    file.read_at(&mut start, 0).is_ok() && start.windows(OWN_TABLE.len()).any(|text| text == OWN_TABLE)
+    disk::read_at(file, &mut start, 0).is_ok() && start.windows(OWN_TABLE.len()).any(|text| text == OWN_TABLE)
 }
 
 /// Refuses a log and an index that are not those of this file. Their clients may be about to let go of them, or to finish the file.

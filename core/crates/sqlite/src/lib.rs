@@ -11,17 +11,14 @@ mod database;
 pub mod engine;
 mod errors;
 mod files;
-mod fork;
 mod gathering;
-mod guards;
 mod header;
-mod index_locks;
 mod lock_file;
-mod locks;
 mod path;
 mod rows;
 mod run;
 mod sibling;
+mod system;
 mod threads;
 mod writer;
 

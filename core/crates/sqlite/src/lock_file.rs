@@ -4,27 +4,14 @@
 
 use std::fs::File;
 use std::io;
-use std::os::unix::fs::FileExt;
 use std::path::Path;
 use std::sync::Arc;
 
-use libc::{F_OFD_SETLK, F_OFD_SETLKW, F_RDLCK, F_UNLCK, F_WRLCK};
 use ponos_model::store_time::StoreTime;
 use ponos_store::records::u64_at;
 
-use crate::fork::{self, PrivateFile};
-use crate::locks::{self, Bytes, fcntl, foreign_lock};
 use crate::sibling::sibling;
-
-/// Where the locks of the next writer and of the current one begin in the lock file. Each is as long as the pid of its holder.
-const NEXT_WRITER_OFFSET_BYTES: i64 = 0;
-const WRITER_OFFSET_BYTES: i64 = 1 << 32;
-/// Behind them, each client locks a byte for as long as it lives.
-const CLIENTS_OFFSET_BYTES: i64 = 2 << 32;
-
-const fn byte_of(client: u64) -> Bytes {
-    (CLIENTS_OFFSET_BYTES + (client >> 2) as i64, 1)
-}
+use crate::system::{TurnLocks, disk};
 
 const COMMIT_OFFSET: usize = 0;
 const COOKIE_OFFSET: usize = 8;
@@ -45,7 +32,7 @@ pub(crate) struct Notes {
 impl Notes {
     fn read(file: &File) -> Self {
         let mut bytes = [0; NOTES_BYTES];
-        let length = file.read_at(&mut bytes, 0).unwrap_or(0);
+        let length = disk::read_at(file, &mut bytes, 0).unwrap_or(0);
         let number = |offset| u64_at(&bytes[..length], offset);
         Self {
             commit: number(COMMIT_OFFSET).map(u64::cast_signed),
@@ -62,40 +49,31 @@ impl Notes {
     }
 }
 
-pub(crate) struct LockFile(PrivateFile);
+pub(crate) struct LockFile(TurnLocks);
 
 /// The right to write, until it is dropped.
 pub(crate) struct WriteLock(Arc<LockFile>);
 
 impl LockFile {
     pub(crate) fn open(path: &Path, database: &File, client: u64) -> io::Result<Arc<Self>> {
-        let pass = fork::enter();
-        let file = locks::open_beside(&sibling(path, "lock"), database)?;
-        fcntl(&file, F_OFD_SETLK, F_RDLCK, byte_of(client))?;
-        Ok(Arc::new(Self(PrivateFile::new(file, &pass))))
+        Ok(Arc::new(Self(TurnLocks::open(&sibling(path, "lock"), database, client)?)))
     }
 
     /// Waits for the turn. The next writer holds a lock too, so the current one cannot get ahead of it again.
     pub(crate) fn take(self: &Arc<Self>) -> io::Result<WriteLock> {
-        let process = i64::from(std::process::id());
-        fcntl(&self.0, F_OFD_SETLKW, F_WRLCK, (NEXT_WRITER_OFFSET_BYTES, process))?;
-        let turn = fcntl(&self.0, F_OFD_SETLKW, F_WRLCK, (WRITER_OFFSET_BYTES, process))
-            .map(|_| WriteLock(self.clone()));
-        fcntl(&self.0, F_OFD_SETLK, F_UNLCK, (NEXT_WRITER_OFFSET_BYTES, process))?;
+        self.0.lock_next_writer()?;
+        let turn = self.0.lock_writer().map(|()| WriteLock(self.clone()));
+        self.0.unlock_next_writer()?;
         turn
     }
 
     /// Takes the turn if no other writer has it or waits for it.
     pub(crate) fn try_take(self: &Arc<Self>) -> Option<WriteLock> {
-        if self.has_next_writer() {
-            return None;
-        }
-        fcntl(&self.0, F_OFD_SETLK, F_WRLCK, (WRITER_OFFSET_BYTES, i64::from(std::process::id()))).ok()?;
-        Some(WriteLock(self.clone()))
+        (!self.has_next_writer() && self.0.try_lock_writer()).then(|| WriteLock(self.clone()))
     }
 
     pub(crate) fn has_next_writer(&self) -> bool {
-        foreign_lock(&self.0, (NEXT_WRITER_OFFSET_BYTES, 1)).is_some()
+        self.0.has_next_writer()
     }
 
     /// Notes the number of the last commit. The change rings the [bell](crate::bell) of each process.
@@ -113,34 +91,25 @@ impl LockFile {
 
     fn note(&self, offset: usize, bytes: &[u8]) {
         // No commit depends on a note, and other processes find each within a second.
-        drop(self.0.write_at(bytes, offset as u64));
+        drop(disk::write_at(self.0.file(), bytes, offset as u64));
     }
 
     pub(crate) fn notes(&self) -> Notes {
-        Notes::read(&self.0)
+        Notes::read(self.0.file())
     }
 
     pub(crate) fn has_client(path: &Path, client: u64) -> bool {
-        File::open(sibling(path, "lock")).is_ok_and(|file| foreign_lock(&file, byte_of(client)).is_some())
+        File::open(sibling(path, "lock")).is_ok_and(|file| TurnLocks::has_client(&file, client))
     }
 
     /// The pid of the process that others wait for, as it is in its own container.
     pub(crate) fn holder(path: &Path) -> Option<u32> {
-        let file = File::open(sibling(path, "lock")).ok()?;
-        [WRITER_OFFSET_BYTES, NEXT_WRITER_OFFSET_BYTES]
-            .into_iter()
-            .find_map(|start| foreign_lock(&file, (start, 1)))
-            .map(|lock| lock.l_len as u32)
+        TurnLocks::holder(&File::open(sibling(path, "lock")).ok()?)
     }
 }
 
 impl Drop for WriteLock {
     fn drop(&mut self) {
-        drop(fcntl(
-            &self.0.0,
-            F_OFD_SETLK,
-            F_UNLCK,
-            (WRITER_OFFSET_BYTES, CLIENTS_OFFSET_BYTES - WRITER_OFFSET_BYTES),
-        ));
+        self.0.0.unlock_writer();
     }
 }

@@ -64,15 +64,3 @@ pub(crate) fn begin_after_loss(sql: &Connection, known: u64) -> Result<u64> {
     }
     Ok(run)
 }
-
-/// A text that changes when the machine restarts.
-pub(crate) fn boot_id() -> String {
-    #[cfg(target_os = "linux")]
-    let id = std::fs::read("/proc/sys/kernel/random/boot_id");
-    #[cfg(not(target_os = "linux"))]
-    let id = std::process::Command::new("/usr/sbin/sysctl")
-        .args(["-n", "kern.bootsessionuuid"])
-        .output()
-        .map(|said| said.stdout);
-    String::from_utf8_lossy(&id.unwrap_or_default()).trim().to_owned()
-}

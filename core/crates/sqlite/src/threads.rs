@@ -16,13 +16,13 @@ use ponos_store::backend::{Backend, Disk, Found, Query, Reply};
 use ponos_store::machine::{Answer, Command};
 use tokio::sync::{mpsc, oneshot, watch};
 
-use crate::bell::Alarm;
 use crate::connection::{Connection, room};
 use crate::database::without_panic;
 use crate::errors::{held, of_io};
 use crate::lock_file::LockFile;
+use crate::system::{Alarm, fork};
 use crate::writer::{Job, Queue, Shared};
-use crate::{backup, fork, path};
+use crate::{backup, path};
 
 /// How long a command waits before the check for a write stall, and how long that check samples the commits.
 const STANDSTILL_DELAY: Duration = Duration::from_secs(1);

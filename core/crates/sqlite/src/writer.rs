@@ -15,12 +15,13 @@ use ponos_store::backend::Subscriber;
 use ponos_store::machine::{Answer, Command};
 use tokio::sync::oneshot;
 
-use crate::bell::{Alarm, Bell};
+use crate::bell::Bell;
 use crate::connection::{Clock, Connection};
 use crate::database::Database;
 use crate::gathering::{Gathering, can_gather, shows_backlog};
 use crate::path;
 use crate::sibling::sibling;
+use crate::system::Alarm;
 
 const MAX_COMMANDS_PER_COMMIT: usize = 512;
 /// How often an idle client looks whether its files are still there.

@@ -6,11 +6,11 @@ use std::pin::Pin;
 
 use ponos_base::tls::Tls;
 use ponos_base::url::RedisUrl;
-use ponos_model::error::Result;
+use ponos_model::error::{Error, Result};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 
-use super::direct::Direct;
+use super::direct::{self, Direct};
 use crate::answers;
 
 /// The two halves of a connection, and, if it can be read without the runtime, a handle for that.
@@ -40,10 +40,8 @@ impl Dial for Tcp {
             // The files are read for each connection: certificates are replaced while a client lives.
             let tls = url.tls.as_ref().map(|files| Tls::with(name, files, self.verifies)).transpose()?;
             let connect = async {
-                #[cfg(unix)]
                 if let Some(path) = &url.socket {
-                    let stream = tokio::net::UnixStream::connect(path).await?;
-                    return lendable(stream.into_std()?.into());
+                    return Ok(boxed(direct::connect_local(path).await?));
                 }
                 let stream = TcpStream::connect((&*url.host, url.port)).await?;
                 stream.set_nodelay(true)?;
@@ -51,14 +49,14 @@ impl Dial for Tcp {
                 // sent again on another, would be done twice.
                 stream.set_zero_linger()?;
                 match tls {
-                    #[cfg(unix)]
-                    None => lendable(stream.into_std()?.into()),
-                    #[cfg(not(unix))]
-                    None => Ok(halves(stream)),
+                    None => Ok(boxed(direct::split_tcp(stream)?)),
                     Some(tls) => Ok(halves(tls.connect(stream).await?)),
                 }
             };
-            connect.await.map_err(|error: std::io::Error| answers::unconnected(error, url))
+            connect.await.map_err(|error: std::io::Error| match error.kind() {
+                std::io::ErrorKind::Unsupported => Error::invalid(error.to_string()),
+                _ => answers::unconnected(error, url),
+            })
         })
     }
 }
@@ -69,8 +67,6 @@ fn halves(stream: impl AsyncRead + AsyncWrite + Send + 'static) -> Socket {
     (Box::new(reading), Box::new(writing), None)
 }
 
-#[cfg(unix)]
-fn lendable(socket: std::os::fd::OwnedFd) -> std::io::Result<Socket> {
-    let (direct, writer) = Direct::split(socket)?;
-    Ok((Box::new(direct.clone()), Box::new(writer), Some(direct)))
+fn boxed((reading, writing, direct): direct::Halves) -> Socket {
+    (Box::new(reading), Box::new(writing), direct)
 }

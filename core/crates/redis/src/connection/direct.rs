@@ -4,6 +4,7 @@
 
 use std::io::{Error, ErrorKind, Result};
 use std::os::fd::OwnedFd;
+use std::path::Path;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker, ready};
@@ -14,6 +15,7 @@ use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::net::{RecvFlags, SendFlags};
 use tokio::io::unix::AsyncFd;
 use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf};
+use tokio::net::{TcpStream, UnixStream};
 use tokio::runtime::Handle;
 
 /// A write to a lost connection must not raise a signal. Apple's systems have an option of the socket for that, which tokio sets.
@@ -60,14 +62,25 @@ pub(super) struct Loan(Direct);
 /// The writing half. It has a descriptor of its own, because a runtime takes each only once.
 pub(super) struct Writer(AsyncFd<Arc<OwnedFd>>);
 
+pub(super) type Halves = (Direct, Writer, Option<Direct>);
+
+pub(super) async fn connect_local(path: impl AsRef<Path>) -> Result<Halves> {
+    Direct::split(UnixStream::connect(path).await?.into_std()?.into())
+}
+
+pub(super) fn split_tcp(stream: TcpStream) -> Result<Halves> {
+    Direct::split(stream.into_std()?.into())
+}
+
 impl Direct {
     /// The halves of a connected socket that does not block.
-    pub(super) fn split(socket: OwnedFd) -> Result<(Self, Writer)> {
+    fn split(socket: OwnedFd) -> Result<Halves> {
         let writer = Writer(register(Arc::new(socket.try_clone()?), Interest::WRITABLE)?);
         let socket = Arc::new(socket);
         let state = State::Watched(register(socket.clone(), Interest::READABLE)?);
         let watch = Mutex::new(Watch { state, task: Waker::noop().clone(), next_read: SMALL_READ });
-        Ok((Self(Arc::new(Shared { socket, runtime: Handle::current(), watch })), writer))
+        let reader = Self(Arc::new(Shared { socket, runtime: Handle::current(), watch }));
+        Ok((reader.clone(), writer, Some(reader)))
     }
 
     /// Takes it from the runtime, unless another thread has it.

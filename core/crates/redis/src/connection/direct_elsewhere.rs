@@ -1,7 +1,25 @@
 //! Takes the place of `direct.rs` on other systems than Unix: there only the runtime reads a socket.
 
-use std::io::Result;
+use std::io::{Error, ErrorKind, Result};
+use std::path::Path;
 use std::time::Duration;
+
+use tokio::io::{ReadHalf, WriteHalf};
+use tokio::net::TcpStream;
+
+pub(super) type Halves = (ReadHalf<TcpStream>, WriteHalf<TcpStream>, Option<Direct>);
+
+pub(super) async fn connect_local(_path: impl AsRef<Path>) -> Result<Halves> {
+    Err(Error::new(
+        ErrorKind::Unsupported,
+        "ponos has no Unix sockets on Windows: name a host, as in redis://localhost",
+    ))
+}
+
+pub(super) fn split_tcp(stream: TcpStream) -> Result<Halves> {
+    let (reading, writing) = tokio::io::split(stream);
+    Ok((reading, writing, None))
+}
 
 /// No socket can be lent.
 #[derive(Clone, Debug)]

@@ -10,8 +10,9 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
 
 use libc::{F_OFD_SETLK, F_OFD_SETLKW, F_RDLCK, F_WRLCK};
 
-use crate::fork::{self, Pass, PrivateFile};
-use crate::locks::{self, Bytes, fcntl, foreign_lock};
+use super::disk::place_of;
+use super::fork::{self, Pass, PrivateFile};
+use super::locks::{self, Bytes, fcntl, foreign_lock};
 use crate::sibling::sibling;
 
 /// The device and the inode of a file.
@@ -28,11 +29,11 @@ const READY: Bytes = (0x4000_1000, 1);
 
 /// The first bytes of the index, in the byte order of this machine. They change with each commit.
 #[derive(PartialEq)]
-pub(crate) struct IndexHeader([u8; 20]);
+struct IndexHeader([u8; 20]);
 
 impl IndexHeader {
     /// The bytes of the pages that the log has to have.
-    pub(crate) const fn log_bytes(&self) -> u64 {
+    const fn log_bytes(&self) -> u64 {
         let [.., size_0, size_1, pages_0, pages_1, pages_2, pages_3] = self.0;
         u16::from_ne_bytes([size_0, size_1]) as u64
             * u32::from_ne_bytes([pages_0, pages_1, pages_2, pages_3]) as u64
@@ -96,8 +97,19 @@ impl Guards {
         u32::try_from(foreign_lock(self.index.get()?, WRITER)?.l_pid).ok()
     }
 
-    /// The header of the index, which says how long the log is.
-    pub(crate) fn index_header(&self) -> Option<IndexHeader> {
+    /// Closing the file would end the locks of another SQLite library in this process.
+    pub(crate) fn keep_foreign_locks(self: &Arc<Self>) {
+        std::mem::forget(self.clone());
+    }
+
+    /// Whether the log is shorter than its index says.
+    pub(crate) fn is_log_cut(&self, log: &Path) -> bool {
+        let Some(header) = self.index_header() else { return false };
+        // A checkpoint changes the header before it empties the log.
+        place_of(log).is_ok_and(|log| log.bytes < header.log_bytes()) && self.index_header() == Some(header)
+    }
+
+    fn index_header(&self) -> Option<IndexHeader> {
         let mut header = IndexHeader([0; _]);
         self.index.get()?.read_exact_at(&mut header.0, 0).ok().map(|()| header)
     }

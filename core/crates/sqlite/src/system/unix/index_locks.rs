@@ -1,4 +1,4 @@
-//! The locks of a connection's transactions, on the bytes that SQLite uses but as [locks of an open file](crate::locks).
+//! The locks of a connection's transactions, on the bytes that SQLite uses but as [locks of an open file](super::locks).
 //!
 //! SQLite's own belong to the process. A second SQLite library in it, such as Python's, would not see them, and write at the same time.
 #![allow(unsafe_code, reason = "the methods of a file are a C interface of SQLite")]
@@ -10,9 +10,9 @@ use std::sync::Arc;
 use libc::{F_OFD_SETLK, F_RDLCK, F_UNLCK, F_WRLCK, c_int};
 use rusqlite::ffi;
 
-use crate::fork::PrivateFile;
-use crate::guards::WRITER;
-use crate::locks::fcntl;
+use super::fork::PrivateFile;
+use super::guards::WRITER;
+use super::locks::fcntl;
 
 /// A connection's methods of its database file. They are first, so the pointer to them is one to this.
 #[repr(C)]

@@ -1,0 +1,15 @@
+//! Linux and macOS.
+
+mod alarm;
+pub(crate) mod disk;
+pub(crate) mod fork;
+mod guards;
+mod index_locks;
+mod locks;
+mod sql;
+mod turns;
+
+pub(crate) use alarm::{Alarm, Changes};
+pub(crate) use guards::Guards;
+pub(crate) use sql::Sql;
+pub(crate) use turns::TurnLocks;
