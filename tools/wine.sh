@@ -25,10 +25,10 @@ start_server() {
     "$loaders/wine64" winecfg -v win10 </dev/null &>/dev/null
 }
 
-# launcher PATH WORD…
+# launcher PATH WORD…. Under Wine, Python can write to a pipe of Linux, but not to an inherited file.
 launcher() {
     mkdir -p "$(dirname "$place/$1")"
-    printf '#!/bin/bash\nexec %s "$@"\n' "$(printf '%q ' "${@:2}")" >"$place/$1"
+    printf '#!/bin/bash\nexec %s "$@" > >(cat) 2> >(cat >&2)\n' "$(printf '%q ' "${@:2}")" >"$place/$1"
     chmod +x "$place/$1"
 }
 

@@ -42,7 +42,7 @@ def test_a_shared_file_loses_nothing_in_kills_and_opens_on_linux(start, tmp_path
         return start([WINDOWS_PYTHON, program, *arguments])
 
     shutil.copy(Path(__file__).parents[1] / "services/service.mjs", WINE_PLACE / "node")
-    url = f"sqlite://{tmp_path}/shared.db?timeout=60s"
+    url = f"sqlite://{tmp_path}/shared.db"
     dice = random.Random(1)
     ledger = Ledger(start_on)
     # They also race to create the file.
