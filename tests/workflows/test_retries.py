@@ -330,3 +330,20 @@ async def test_a_child_that_has_compensated_is_replaced(shop, url):
     await task.resume(forget=["hotel"])
     await task.result()
     assert shop.steps_done() == {"book": 2}
+
+
+@in_shop
+async def test_a_signal_of_the_wrong_shape_is_replaced(shop, url):
+    async def order(job):
+        await shop.step(job, "charge")
+        return await job.wait("amount", type=int)
+
+    await shop.pool.work({"order": order})
+    task = await shop.pool.enqueue("order", 1, retries=0)
+    await task.signal("amount", {"cents": 7})
+    await until_state(task, "dead")
+    assert '("amount"): to replace a wrong one, retry with `--forget NAME`' in (await task.why()).remedy
+    await shop.retry(task.id, "--forget", "amount")
+    await task.signal("amount", 7)
+    assert await task.result() == 7
+    assert shop.steps_done() == {"charge": 1}

@@ -13,7 +13,7 @@ use ponos_pool_model::pool::archive::Archived;
 use ponos_pool_model::pool::command::{Command, Reply};
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::{self, State};
-use ponos_pool_model::pool::task::{Options, Outcome, is_id};
+use ponos_pool_model::pool::task::{self, Options, Outcome, is_id};
 use ponos_pool_model::pool::wire::Wire;
 
 use super::Pool;
@@ -60,8 +60,9 @@ impl Pool {
     pub fn task(&self, id: &str) -> Result<Task> {
         if !is_id(id) {
             let message = format!(
-                "{} is no id of a task of this pool: use the one that `enqueue` has returned",
-                quoted(id)
+                "{} is no id of a task of this pool: use the one that `enqueue` has returned; if you gave it this id, that is {}",
+                quoted(id),
+                quoted(&task::id(&self.tenant, id))
             );
             return Err(Error::invalid(message).at("pool.task", self.name()));
         }

@@ -94,6 +94,7 @@ impl Shared {
             facts.untaken_signals = untaken.into_iter().map(|(name, _)| name).collect();
         } else if matches!(task.head.state, State::Dead | State::Parked) {
             facts.advice = self.advice_against_retry(task).await?;
+            facts.suspect_signals = self.diagnose(task).await?.suspect_signals();
             facts.live_children = self.live_children(task).await?;
         }
         Ok(facts)

@@ -64,7 +64,7 @@ async fn bad_names_and_payloads_are_refused_with_the_limit() {
         told(
             pool.task("7"),
             ErrorKind::Invalid,
-            "\"7\" is no id of a task of this pool: use the one that `enqueue` has returned",
+            "\"7\" is no id of a task of this pool: use the one that `enqueue` has returned; if you gave it this id, that is \"t.7\"",
         );
         assert_eq!(waits(&pool).await?, 0, "nothing was stored");
         Ok(())

@@ -18,7 +18,18 @@ if TYPE_CHECKING:
 R = TypeVar("R")
 
 
-class TypedTask(Generic[R]):
+class _PartOfTask:
+    """Says where the other methods of a task are."""
+
+    if not TYPE_CHECKING:  # or a type checker would accept any name
+
+        def __getattr__(self, name: str) -> object:
+            is_of_task = not name.startswith("_") and hasattr(Task, name)
+            advice = f": write `.task.{name}`" if is_of_task else ""
+            raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}{advice}")
+
+
+class TypedTask(_PartOfTask, Generic[R]):
     """A task of a task function, on an event loop: what `await add.enqueue(4, 4)` returns."""
 
     def __init__(self, task: Task[Any], restore: Callable[[Any], R]) -> None:
@@ -59,7 +70,7 @@ class TypedTask(Generic[R]):
         return f"<ponos.TypedTask {self.id}>"
 
 
-class Enqueued(Generic[R]):
+class Enqueued(_PartOfTask, Generic[R]):
     """What `add.enqueue(4, 4)` returns. Without an event loop it is the stored task, whose methods wait. On an event loop
     the task is on its way: `await` this to know that it is stored, and to get a `TypedTask`.
 

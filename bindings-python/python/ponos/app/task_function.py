@@ -315,6 +315,25 @@ class TaskFunction(Generic[P, R]):
         return f"<ponos.TaskFunction {self.kind!r}>"
 
 
+def explain_missing_methods(handler: object, kind: str) -> None:
+    """Gives a plain handler the methods of a task function, which say why it is none."""
+    if not inspect.isfunction(handler):
+        return
+    for method, member in vars(TaskFunction).items():
+        if callable(member) and not method.startswith("_"):
+            vars(handler).setdefault(method, partial(_refuse_method, handler, kind, method))
+
+
+def _refuse_method(handler: Any, kind: str, method: str, /, *_args: object, **_named: object) -> None:
+    name = handler.__name__
+    parameter = next(iter(inspect.signature(handler).parameters), "job")
+    example = "job: ponos.Job, user_id: int" if parameter == "job" else f"{parameter}: str"
+    raise AttributeError(
+        f"{name} has no {method}, because its parameter {parameter} gets the job: annotate its arguments, "
+        f"as in `def {name}({example})`, or write `pool.enqueue({kind!r}, payload)`"
+    )
+
+
 def handler_of(function: Callable[..., Any], arguments: Arguments) -> Callable[[Any], object]:
     """The handler that calls a function with the arguments in the payload of its job, and with the types that it declares."""
 

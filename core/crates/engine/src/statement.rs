@@ -24,6 +24,7 @@ impl Statement {
 
 pub(super) fn unsupported() -> Error {
     Error::invalid(
-        "only a client of postgres:// can join a transaction of yours: on other engines, make the call after your commit",
+        "only a client of postgres:// can join a transaction of yours: on other engines, make the call after your commit; \
+         in a test, open postgres://host/database?schema=test_1&clock=test",
     )
 }

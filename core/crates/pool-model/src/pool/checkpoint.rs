@@ -186,6 +186,12 @@ impl Checkpoint {
         Wire::decode(self.among.clone()).unwrap_or_default()
     }
 
+    /// Whether it is a signal that has arrived in time.
+    #[must_use]
+    pub fn is_accepted_signal(&self) -> bool {
+        self.kind == CheckpointKind::Signal && self.state == CheckpointState::Done
+    }
+
     /// The place of a `once` in the [order](super::replay), unless the event log gives that number to another call.
     #[must_use]
     pub fn number(&self) -> Option<u64> {

@@ -20,7 +20,7 @@ use super::replay::{Replay, UNORDERED};
 use super::task::Outcome;
 
 /// How the names of the signals begin by which a branch that a suspension has missed wakes its task.
-const LATE_BRANCH_PREFIX: &str = "(slow branch ";
+pub(super) const LATE_BRANCH_PREFIX: &str = "(slow branch ";
 
 /// From this many checkpoints on, a worker caches the journal of a suspended task.
 const MIN_CACHED_CHECKPOINTS: usize = 4;

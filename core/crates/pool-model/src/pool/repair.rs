@@ -7,8 +7,11 @@ use std::collections::BTreeSet;
 
 use smol_str::SmolStr;
 
-use super::checkpoint::{Checkpoint, CheckpointKind, CheckpointState, awaited_by_timeout, subject};
-use super::journal::Snapshot;
+use super::checkpoint::{
+    CANCEL_SIGNAL, Checkpoint, CheckpointKind, CheckpointState, awaited_by_timeout, subject,
+};
+use super::journal::{LATE_BRANCH_PREFIX, Snapshot};
+use super::mailbox::mailbox_of;
 use super::replay::UNORDERED;
 use super::replay::events::{CAUGHT_SUFFIX, Event, step_after};
 
@@ -82,6 +85,25 @@ impl Diagnosis {
     #[must_use]
     pub fn is_blamed(&self, name: &str) -> bool {
         self.last_error.contains(&subject(name))
+    }
+
+    /// The signals whose values may have caused its failure. A retry gets the same values.
+    #[must_use]
+    pub fn suspect_signals(&self) -> Vec<SmolStr> {
+        let all = self.checkpoints();
+        if all
+            .iter()
+            .any(|(name, checkpoint)| checkpoint.state != CheckpointState::Done && self.is_blamed(name))
+        {
+            return Vec::new();
+        }
+        let is_from_sender = |name: &str| {
+            name != CANCEL_SIGNAL && !name.starts_with(LATE_BRANCH_PREFIX) && mailbox_of(name).is_none()
+        };
+        all.into_iter()
+            .filter(|(name, checkpoint)| checkpoint.is_accepted_signal() && is_from_sender(name))
+            .map(|(name, _)| name.clone())
+            .collect()
     }
 
     /// What a retry does with this checkpoint.

@@ -79,6 +79,8 @@ pub struct Facts {
     pub live_children: Vec<SmolStr>,
     /// The signals that it has, and that no call of its handler has taken.
     pub untaken_signals: Vec<SmolStr>,
+    /// The signals whose values may be why it was given up.
+    pub suspect_signals: Vec<SmolStr>,
     /// How it has failed, in one line.
     pub failure: String,
     /// How many messages it has not processed, if it is a resident.
@@ -148,7 +150,15 @@ pub fn deadlock(task: &Task) -> Why {
 
 fn given_up(task: &Task, facts: &Facts) -> Why {
     let other = if task.head.state == State::Dead { "delete" } else { "cancel" };
-    let retry = || format!("fix the cause and retry the task {}, or {other} it", quoted(&task.id));
+    let signals = match &facts.suspect_signals[..] {
+        [] => String::new(),
+        names => format!(
+            "; a retry keeps its signals ({}): to replace a wrong one, retry with `--forget NAME`, \
+             or with `--from NAME` to repeat later steps too, and send it again",
+            listed(names)
+        ),
+    };
+    let retry = || format!("fix the cause and retry the task {}, or {other} it{signals}", quoted(&task.id));
     let reason = match &facts.live_children[..] {
         [] => facts.failure.clone(),
         children => {

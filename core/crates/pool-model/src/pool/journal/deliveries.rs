@@ -68,7 +68,7 @@ impl Journal {
         self.replay.deliver(call, self.kind_of(&name) == Some(CheckpointKind::Once));
         let Some(stored) = self.get(&name).filter(|_| self.replay.has_delivered(&name)) else { return };
         let bytes = stored.value.len();
-        if is_accepted_signal(stored) {
+        if stored.checkpoint.is_accepted_signal() {
             self.delivered.last_signal = Some((name.clone(), self.replay.last_call()));
         } else if let Some((signal, _)) = self.delivered.last_signal.take().filter(|(_, last)| call <= *last)
         {
@@ -139,7 +139,7 @@ impl Journal {
             let may_be_taken_earlier = stored.checkpoint.due > 0 && !self.replay.has_begun(name);
             let is_taken =
                 may_be_taken_earlier || self.replay.has_delivered(name) || winners.contains(name.as_bytes());
-            is_accepted_signal(stored) && !is_taken && !name.starts_with(LATE_BRANCH_PREFIX)
+            stored.checkpoint.is_accepted_signal() && !is_taken && !name.starts_with(LATE_BRANCH_PREFIX)
         };
         let mut untaken: Vec<_> = self.checkpoints.iter().filter(is_untaken).collect();
         untaken.sort_by_key(|(_, stored)| stored.checkpoint.order);
@@ -159,8 +159,4 @@ impl Journal {
     pub fn unfinished_children(&self) -> impl Iterator<Item = &SmolStr> {
         self.watched.iter().filter(|name| self.kind_of(name) == Some(CheckpointKind::Call))
     }
-}
-
-fn is_accepted_signal(Stored { checkpoint, .. }: &Stored) -> bool {
-    checkpoint.kind == CheckpointKind::Signal && checkpoint.state == CheckpointState::Done
 }
