@@ -34,6 +34,15 @@ test_django_versions() {
     django_with 3.10 'django==4.2.*' 'django-tasks==0.12.*'
 }
 
+# They have a place of their own, because both patch what other tests use.
+test_gevent_and_sentry() {
+    local place=$frameworks/gevent-and-sentry
+    python3 -m venv --clear "$place"
+    "$place/bin/pip" install --quiet target/packages/*.whl -r tools/requirements/pytest.txt -r tests/frameworks/requirements.txt
+    npm install --prefix "$place" --no-audit --no-fund --loglevel=error "$PWD"/target/packages/*.tgz @sentry/node@11
+    "$place/bin/pytest" -p no:cacheprovider tests/frameworks/on_gevent.py tests/frameworks/on_sentry.py
+}
+
 test_nestjs() { test_python tests/frameworks/on_nestjs.py; }
 
 test_jvm_builds() {

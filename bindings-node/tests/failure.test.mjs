@@ -1,6 +1,7 @@
 // Whatever a handler throws or returns, its task ends and its worker goes on.
 
 import assert from "node:assert/strict";
+import { AsyncLocalStorage } from "node:async_hooks";
 import { test } from "node:test";
 import { format, inspect } from "node:util";
 import { bytes, joinRing, json, open, text } from "@ponos/ponos";
@@ -104,3 +105,38 @@ test("the text of a failure cannot forge a line of the log", LIMIT, async (conte
   await outcome(() => raise(new Error("one\nforged\r\u001b[2J %s")), {});
   assert.match(printed.mock.calls[0].result, /failed: Error: one\\nforged\\r\\x1B\[2J %s\n +at /);
 });
+
+for (const setter of ["handler", "middleware"]) {
+  test(`a failure is logged once, in the context that its ${setter} has set`, LIMIT, async (context) => {
+    const user = new AsyncLocalStorage();
+    const users = ["ann", "bob", "eve", "joe"];
+    const logged = [];
+    const inherited = [];
+    for (const level of ["warn", "error"]) {
+      context.mock.method(console, level, (...parts) => {
+        const found = /handler.* failed.*Error: (\w+)/.exec(format(...parts));
+        if (found) logged.push([found[1], user.getStore()]);
+      });
+    }
+    const client = await open("memory://?timeout=60s");
+    context.after(() => client.close());
+    const pool = await client.pool("p", { codec: text });
+    if (setter === "middleware") pool.use({ handle: (job, next) => user.run(job.payload, next) });
+    const odd = async ({ payload }) => {
+      if (setter === "handler") {
+        inherited.push(user.getStore());
+        user.enterWith(payload);
+      }
+      await null;
+      throw new Error(payload);
+    };
+    const tasks = await Promise.all(users.map((name) => pool.enqueue("odd", name, { retries: 0 })));
+    await pool.work({ odd }, { concurrency: 2 });
+    await Promise.allSettled(tasks.map((task) => task.result()));
+    assert.deepEqual(
+      logged.sort(),
+      users.map((name) => [name, name]),
+    );
+    assert.deepEqual(inherited.filter(Boolean), []);
+  });
+}

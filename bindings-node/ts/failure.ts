@@ -1,5 +1,6 @@
 // Turns whatever a handler throws into text that can be stored and logged.
 
+import { AsyncResource } from "node:async_hooks";
 import { inspect } from "node:util";
 
 /** The core keeps no more of an error. */
@@ -32,4 +33,17 @@ function escaped(text: string): string {
 /** Writes a failure to the console. No text of a user can start a record of its own there, or steer a terminal. */
 export function print(what: string, thrown: unknown): void {
   console.error("%s %s", escaped(`${what} failed:`), described(thrown).split(BREAK).map(escaped).join("\n"));
+}
+
+const failureContexts = new WeakMap<object, AsyncResource>();
+
+/** Keeps the async context in which the handler of a job has failed. Middleware has left it by the time of the report. */
+export function keepContextOfFailure(job: object): void {
+  failureContexts.set(job, new AsyncResource("PonosFailure"));
+}
+
+/** Calls a function in the context that was kept for a job, or else in the current one. */
+export function inContextOfFailure<T>(job: object, report: () => T): T {
+  const context = failureContexts.get(job);
+  return context ? context.runInAsyncScope(report) : report();
 }

@@ -1,12 +1,13 @@
 // Calls the handlers of the program: for the events of a group, and for the tasks of a pool.
 
+import { AsyncResource } from "node:async_hooks";
 import { setImmediate } from "node:timers";
 import { blame } from "./blame.js";
 import { show, wellFormed } from "./checks.js";
 import type { Values } from "./codec.js";
 import { CONFIGURABLE, later } from "./data.js";
 import { type Failure, PonosError, thrown } from "./error.js";
-import { described, print } from "./failure.js";
+import { described, inContextOfFailure, print } from "./failure.js";
 import type { Command } from "./generated/command.js";
 import { Job } from "./generated/job.js";
 import type { Handle } from "./handle.js";
@@ -114,6 +115,10 @@ function passesCancelOn(given: object, error: unknown): boolean {
   return given instanceof Job && read<boolean>(given[NATIVE], "job.passes_cancel_on", [described(error)]);
 }
 
+function nameOf(given: Job<unknown> | Delivery<unknown>): string {
+  return given instanceof Job ? `${given.kind} ${given.id} (attempt ${given.attempt})` : given.id;
+}
+
 /** How many handlers are called at once at most. */
 const BATCH = 256;
 
@@ -136,6 +141,8 @@ export abstract class Handled extends Held<unknown> {
   readonly #running = new Map<number, AbortController>();
   /** Results that the core does not have yet: the number of the call, its result, and the error message. */
   readonly #ended: unknown[] = [];
+  /** The async context that it was made in. A turn may run in that of a handler which has just ended. */
+  readonly #origin = new AsyncResource("PonosHandlers");
 
   /** @internal */
   constructor(
@@ -152,7 +159,7 @@ export abstract class Handled extends Held<unknown> {
     this.#view = (given) => (View && given instanceof Job ? new View(given[NATIVE], values) : given) as never;
     this.#onError = onError
       ? (error, given) => onError(error, this.#view(given))
-      : (error, { id }) => print(`the handler of ${id}`, error);
+      : (error, given) => print(`the handler of ${nameOf(given)}`, error);
     const close = async () => call(native, `${kind}.close`, []);
     const forget = signal && onAbort(signal, () => close().catch(() => {}));
     if (kind === "worker") this.#runRounds().catch(() => {});
@@ -185,9 +192,14 @@ export abstract class Handled extends Held<unknown> {
       : unpackItems(begins, (head) => new Delivery(head, this[VALUES], this[NATIVE]));
     for (const [at, each] of calls.entries()) {
       if (stopped.has(first + at)) this.#end([first + at, null, "it was stopped before it began"]);
-      else void this.#call(first + at, each);
+      else this.#origin.runInAsyncScope(this.#callInOwnContext, this, first + at, each);
     }
     return true;
+  }
+
+  /** Otherwise `enterWith` of an `AsyncLocalStorage` in one handler would reach the next ones. */
+  #callInOwnContext(number: number, given: { readonly kind: string }): void {
+    void new AsyncResource("PonosHandler").runInAsyncScope(this.#call, this, number, given);
   }
 
   /** Calls a handler and keeps its result. */
@@ -218,7 +230,7 @@ export abstract class Handled extends Held<unknown> {
       // A handler that was stopped may fail. An exception of `onError` is printed, and the other handlers continue.
       const told = async () =>
         stop.signal.aborted || passesCancelOn(given, error) || this.#onError(error, given as never);
-      told().catch((fault) => print("onError", fault));
+      inContextOfFailure(given, told).catch((fault) => print("onError", fault));
     }
     if (this.#running.delete(number)) this.#end(end);
   }

@@ -3,6 +3,7 @@
 import { checked } from "./checks.js";
 import type { Values } from "./codec.js";
 import { type EnqueueMiddleware, used } from "./enqueuing.js";
+import { keepContextOfFailure } from "./failure.js";
 import type { Job } from "./generated/job.js";
 import type { HandlerContext, TaskHandler } from "./handling.js";
 import { NATIVE } from "./held.js";
@@ -41,7 +42,10 @@ export function handleThrough<T>(
   const next = (at: number, job: Job<T>, context: HandlerContext): Promise<unknown> =>
     new Promise((resolve, reject) => {
       onSuspension(job[NATIVE], reject);
-      from(at, job, context).then(resolve, reject);
+      from(at, job, context).then(resolve, (error) => {
+        if (at === all.length) keepContextOfFailure(job);
+        reject(error);
+      });
     });
   const first: TaskHandler<T> = (job, context) => from(0, job, context);
   return Object.fromEntries(Object.keys(handlers).map((kind) => [kind, first]));

@@ -10,13 +10,14 @@ use ponos_bindings_core::waited::Waited;
 use ponos_bindings_core::watched::Watched;
 use ponos_bindings_core::{Held, Inside, OPERATIONS_ADDING_WORK, Object, Plain, Submitted, pause, place};
 use pyo3::gc::{PyTraverseError, PyVisit};
+use pyo3::intern;
 use pyo3::prelude::*;
 use pyo3::sync::PyOnceLock;
-use pyo3::types::{PyWeakrefMethods, PyWeakrefReference};
+use pyo3::types::{PyDict, PyWeakrefMethods, PyWeakrefReference};
 
 use crate::codec::{Codec, Made};
 use crate::errors::raised;
-use crate::exit::into_python;
+use crate::exit::{has_shut_down, into_python};
 use crate::plain::{Handle, shown};
 
 /// Where finished calls wait for an event loop.
@@ -73,7 +74,7 @@ impl Pending {
     }
 }
 
-/// One of asyncio.
+/// One of asyncio, or an `AsyncResult` of gevent.
 type Future = Py<PyAny>;
 
 /// A call in flight: `future` gets its result.
@@ -100,9 +101,20 @@ impl Pending {
     }
 }
 
+/// The queue of the loop that called last on a thread.
+struct LastQueue(Option<Py<Queue>>);
+
+impl Drop for LastQueue {
+    fn drop(&mut self) {
+        // While a greenlet waits in a call, pyo3 takes its thread for attached. It would free the queue after the interpreter's end.
+        if has_shut_down() {
+            std::mem::forget(self.0.take());
+        }
+    }
+}
+
 thread_local! {
-    /// The queue of the loop that called last on this thread.
-    static LAST: RefCell<Option<Py<Queue>>> = const { RefCell::new(None) };
+    static LAST: RefCell<LastQueue> = const { RefCell::new(LastQueue(None)) };
 }
 
 /// Does an operation: gives its answer, or a [`Pending`] if it has to wait and is not to do so here. A thread without an event loop
@@ -112,23 +124,71 @@ pub(crate) fn ask<'py>(py: Python<'py>, of: &Handle, op: &str, args: Vec<Plain>)
     let on = of.object.get().map_err(|error| raised(place(error, of.object.read(), op)))?;
     let running = (!of.waits).then(|| RUNNING.import(py, "asyncio", "_get_running_loop")?.call0());
     let Some(running) = running.transpose()?.filter(|running| !running.is_none()) else {
-        return shown(py, wait(py, on, op, args)?.map_err(raised)?, &of.codec);
+        return match gevent_waiter(py)? {
+            Some(waiter) => wait_in_greenlet(&waiter, of, on, op, args),
+            None => shown(py, wait(py, on, op, args)?.map_err(raised)?, &of.codec),
+        };
     };
     // As a whole: the core, too, is not to be met while it is being shut down.
     into_python(py, || {
-        let queue = queue_of(py, &running)?;
-        let calls = &queue.get().open.get().map_err(raised)?.calls;
-        match calls.begin(on, op, args) {
-            (_, Submitted::Ready(result)) => shown(py, result.map_err(raised)?, &of.codec),
-            (call, Submitted::Pending(cancel)) => {
-                let future = future_of(py, &running, op)?.unbind();
-                let (codec, queue) = (of.codec.clone(), queue.clone_ref(py));
-                let pending = Py::new(py, Pending { future, queue, codec, call })?;
-                calls.wait(call, cancel, pending.clone_ref(py));
-                Ok(pending.into_bound(py).into_any())
-            }
-        }
+        begin(queue_of(py, &running)?.bind(py), of, on, op, args, || future_of(py, &running, op))
     })
+}
+
+/// Gives the answer of an operation, or a [`Pending`] that this queue settles.
+fn begin<'py>(
+    queue: &Bound<'py, Queue>,
+    of: &Handle,
+    on: &Object,
+    op: &str,
+    args: Vec<Plain>,
+    new_future: impl FnOnce() -> Made<'py>,
+) -> Made<'py> {
+    let py = queue.py();
+    let calls = &queue.get().open.get().map_err(raised)?.calls;
+    match calls.begin(on, op, args) {
+        (_, Submitted::Ready(result)) => shown(py, result.map_err(raised)?, &of.codec),
+        (call, Submitted::Pending(cancel)) => {
+            let future = new_future()?.unbind();
+            let (codec, queue) = (of.codec.clone(), queue.clone().unbind());
+            let pending = Py::new(py, Pending { future, queue, codec, call })?;
+            calls.wait(call, cancel, pending.clone_ref(py));
+            Ok(pending.into_bound(py).into_any())
+        }
+    }
+}
+
+/// The `Waiter` of `greenlets.py`, if the caller shares its thread with other greenlets.
+fn gevent_waiter(py: Python<'_>) -> PyResult<Option<Bound<'_, PyAny>>> {
+    static MODULES: PyOnceLock<Py<PyDict>> = PyOnceLock::new();
+    static WAITER: PyOnceLock<Py<PyAny>> = PyOnceLock::new();
+    // Each call looks, because a program may patch at any time. Without gevent, this is all that it costs.
+    if !MODULES.import(py, "sys", "modules")?.contains(intern!(py, "gevent.monkey"))? {
+        return Ok(None);
+    }
+    let Ok(_inside) = Inside::begin() else { return Ok(None) };
+    let waiter = WAITER.import(py, "ponos.greenlets", "current_waiter")?.call0()?;
+    Ok(Some(waiter).filter(|waiter| !waiter.is_none()))
+}
+
+/// Does an operation, and lets the other greenlets run until its answer is there.
+fn wait_in_greenlet<'py>(
+    waiter: &Bound<'py, PyAny>,
+    of: &Handle,
+    on: &Object,
+    op: &str,
+    args: Vec<Plain>,
+) -> Made<'py> {
+    let py = waiter.py();
+    let answer = into_python(py, || {
+        let queue = waiter.getattr(intern!(py, "queue"))?.cast_into::<Queue>()?;
+        begin(&queue, of, on, op, args, || waiter.call_method0(intern!(py, "create_future")))
+    })?;
+    if !answer.is_instance_of::<Pending>() {
+        return Ok(answer);
+    }
+    // Not in `into_python`, or the end of the process would wait for this greenlet. It is on the main thread, which nobody unwinds.
+    waiter.call_method1(intern!(py, "wait"), (answer,))
 }
 
 /// The future of a call. The end of an event loop waits for one that gives a pool work.
@@ -160,7 +220,7 @@ fn wait(py: Python<'_>, on: &Object, op: &str, args: Vec<Plain>) -> PyResult<Res
 /// The queue of the running loop.
 fn queue_of(py: Python<'_>, running: &Bound<'_, PyAny>) -> PyResult<Py<Queue>> {
     static QUEUE: PyOnceLock<Py<PyAny>> = PyOnceLock::new();
-    let last = LAST.with_borrow(|last| last.as_ref().map(|queue| queue.clone_ref(py)));
+    let last = LAST.with_borrow(|last| last.0.as_ref().map(|queue| queue.clone_ref(py)));
     // Not after a fork, even if the loop runs on in the child.
     let last = last.filter(|queue| queue.get().open.get().is_ok());
     let is_its = |queue: &Queue| queue.owner.bind(py).upgrade().is_some_and(|owner| owner.is(running));
@@ -169,7 +229,7 @@ fn queue_of(py: Python<'_>, running: &Bound<'_, PyAny>) -> PyResult<Py<Queue>> {
     }
     let queue = QUEUE.import(py, "ponos.runtime", "queue_of")?.call1((running,))?;
     let queue = queue.cast_into::<Queue>()?.unbind();
-    drop(LAST.replace(Some(queue.clone_ref(py))));
+    drop(LAST.replace(LastQueue(Some(queue.clone_ref(py)))));
     Ok(queue)
 }
 

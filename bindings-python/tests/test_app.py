@@ -359,7 +359,7 @@ def test_a_step_that_was_pickled_is_done_by_a_client_of_the_same_engine(url):
 def test_the_app_uses_only_what_every_program_can_use():
     public = {*ponos.__all__, "__version__", "json", "open", "sync"}
     # The two exceptions: what `hosting` gathers for it, and the escaping that both logs share.
-    public |= {"hosting", "log_text"}
+    public |= {"hosting", "log_text", "system"}
     nodes = [
         node
         for file in Path(ponos.app.__file__).parent.glob("*.py")

@@ -75,6 +75,7 @@ nav:
           - operating.md
           - monitoring.md
           - tracing.md
+          - error-tracking.md
           - troubleshooting.md
           - upgrading.md
       - Where it runs:

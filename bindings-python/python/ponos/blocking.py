@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import asyncio
+import threading
 from collections.abc import Callable
-from threading import Thread
 from typing import Any, TypeVar
 
+from .greenlets import run_in_own_loop
 from .handling import Handlers
 from .runtime import answer
 
@@ -31,7 +31,9 @@ class Handled(Handlers[V]):
     def __init__(self, *what: Any) -> None:
         super().__init__(*what)
         # Not one that the interpreter waits for at its end: its atexit ends the core first.
-        self._thread = Thread(target=asyncio.run, args=(self._run(),), name="ponos-serve", daemon=True)
+        self._thread = threading.Thread(
+            target=run_in_own_loop, args=(self._run(),), name="ponos-serve", daemon=True
+        )
         self._thread.start()
 
     def _until(self, op: str) -> None:

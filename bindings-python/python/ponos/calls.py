@@ -625,8 +625,8 @@ class ClientCalls:
     async def export_scope(self, scope: str, path: str | PathLike[str]) -> Transfer:
         """Writes all maps, streams and pools of a scope to a new file, with their parts. A read-only user may do it.
 
-        Errors: `NotFoundError` for an empty scope or a lost part; `InvalidError` if the file exists or
-        cannot be written; `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Errors: `NotFoundError` for an empty scope or a lost part; `InvalidError` if the file exists or cannot be
+        written; `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: it is no snapshot. Stop the writers first; the result lists the objects that changed meanwhile.
         Cost: three scans as in `objects`, and a round trip for each 400 records or 256 KiB.
         """

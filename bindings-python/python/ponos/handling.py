@@ -4,19 +4,21 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import logging
 from collections import deque
 from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from contextvars import ContextVar, copy_context
+from contextvars import Context, ContextVar, copy_context
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
 from . import log_text
 from ._ponos import Handle, Pending
-from .errors import ClosedError
+from .errors import ClosedError, SuspendedError
 from .failure import decline_if_unreadable, described, is_from_signal, passes_cancel_on
+from .greenlets import confine_running_loop
 from .run import Run, blame
 
 V = TypeVar("V")
@@ -38,6 +40,8 @@ GO_ON = (None, "draining")
 #: What is said of a call that has neither returned nor raised.
 CANCELLED = "it was cancelled, or the process is ending"
 
+ORIGINAL_ATTRIBUTE = "_ponos_original"
+
 _log = log_text.logger("ponos.serve")
 
 
@@ -53,6 +57,8 @@ class _Call:
     in_thread: bool = False
     #: Its job or event. After a pause of the process, that knows of a loss before `level` does.
     given: Any = None
+    #: The context variables as they were when its handler failed.
+    failure_context: Context | None = None
 
     def tell(self, level: Level) -> None:
         """Each level cancels it only once: a second time would interrupt its `finally` blocks."""
@@ -94,6 +100,35 @@ def cannot_await() -> bool:
     return _current.get().in_thread and asyncio._get_running_loop() is None
 
 
+def keep_failure_context() -> None:
+    """Keeps the context variables of a handler that has just failed, before its middleware or the end of its thread resets them."""
+    call = _current.get()
+    if call.given is not None and call.failure_context is None:
+        call.failure_context = copy_context()
+
+
+def stand_in(copy: BaseException, original: BaseException | None) -> BaseException:
+    """Marks an exception that is raised in place of a handler's own. The log gets the original; `None` if it has that already."""
+    vars(copy)[ORIGINAL_ATTRIBUTE] = original
+    return copy
+
+
+def log_failure(given: Any, error: BaseException, level: int = logging.ERROR) -> None:
+    """Writes the one record of a failed handler. Log filters and error trackers see the handler's context variables."""
+    original = vars(error).get(ORIGINAL_ATTRIBUTE, error)
+    if original is None:
+        return
+    context = _current.get().failure_context or copy_context()
+    # As a tuple, because `logging` ignores an exception that is false, such as one with an empty `len`.
+    exc_info = type(original), original, original.__traceback__
+    context.run(_log.log, level, "the handler of %s %s failed", given.kind, given.id, exc_info=exc_info)
+
+
+def has_failure_log() -> bool:
+    """Whether the program has said where `log_failure` writes to."""
+    return _log.hasHandlers()
+
+
 def taking(view: Callable[[Any, Any], object], handlers: Mapping[str, Handler]) -> dict[str, Handler]:
     """Handlers that get another class in place of a job. None of its calls waits, so plain functions need no thread."""
 
@@ -118,6 +153,7 @@ class Handlers(Generic[V]):
         for handler in handlers.values():
             if not callable(handler):
                 raise TypeError(f"a handler is a function that takes {TAKES[self._of]}, not {handler!r}")
+        confine_running_loop()
         self._handle = handle
         self._ask, self._codec = handle._ask, codec
         #: The same for the event loop that calls handlers, which never waits within a call.
@@ -133,9 +169,11 @@ class Handlers(Generic[V]):
         #: How calls have ended: each with its number, its result, and what is said of its failure.
         self._ended: list[Any] = []
         self._news, self._over = asyncio.Event(), False
+        self._is_closing = False
 
     async def _run(self) -> None:
         """Hands in what handlers have done, and begins what is there for them, until the end."""
+        self._pump_cancels = getattr(asyncio.current_task(), "cancelling", lambda: 0)  # from Python 3.11 on
         waits: asyncio.Future[None] | None = None
         calls: deque[tuple[int, Any]] = deque()
         rounds = asyncio.create_task(self._run_rounds())
@@ -213,6 +251,7 @@ class Handlers(Generic[V]):
         return self._turns(f"{self._of}.turn", most, ended)
 
     def _close(self) -> None:
+        self._is_closing = True
         with suppress(ClosedError):
             self._turns(f"{self._of}.close")
 
@@ -249,16 +288,29 @@ class Handlers(Generic[V]):
                     end[2] = described(error)
                     if self._job is not None:
                         blame(given, error)
+                    if isinstance(error, asyncio.CancelledError) and self._is_own_cancel(given, error):
+                        log_failure(given, error, logging.WARNING)
                     if isinstance(error, (asyncio.CancelledError, GeneratorExit)):
                         return  # this task may be ending
                     if self._job is not None:
                         decline_if_unreadable(given, error)
-                    if self._job is None or not passes_cancel_on(given, end[2]):
-                        _log.exception("the handler of %s %s failed", given.kind, given.id)
+                    if not self._has_compensated(given, end[2]):
+                        log_failure(given, error)
                 finally:
                     self._end(number, end)
                 if task._must_cancel or copy_context() != before:
                     return
+
+    def _has_compensated(self, given: Any, failure: str) -> bool:
+        return self._job is not None and passes_cancel_on(given, failure)
+
+    def _is_own_cancel(self, given: Any, error: asyncio.CancelledError) -> bool:
+        """Whether the program has cancelled the handler, and not the core. That counts as a failure."""
+        # The end of an event loop cancels all tasks, in any order.
+        is_ending = self._over or self._is_closing or self._pump_cancels() > 0
+        if is_ending or isinstance(error, SuspendedError) or _current.get().level not in GO_ON:
+            return False
+        return not self._has_compensated(given, described(error))
 
     def _result(self, number: int, job: Any, out: object) -> Any:
         """The end of a call that has returned something. Its work is done, so it must not run again."""
@@ -273,6 +325,7 @@ class Handlers(Generic[V]):
     def _end(self, number: int, end: Any) -> None:
         call = self._running.pop(number)
         call.task = None  # which may go on with another handler
+        call.failure_context = None  # which refers to the call
         if self._job is None:
             call.given = None  # an event that is done counts as lost, but its handler was not stopped
         elif call.given._run is not None:
@@ -297,6 +350,7 @@ class Handlers(Generic[V]):
                     given._run = call.given._run = Run.on_this_thread()
                 return handler(given), None
             except BaseException as error:  # noqa: BLE001 (it is raised again on the event loop)
+                keep_failure_context()
                 return None, error
 
         call.in_thread = True

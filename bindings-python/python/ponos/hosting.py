@@ -16,8 +16,9 @@ from .codec import Codec, known
 from .drivers import runner_of
 from .error import PonosError
 from .errors import SuspendedError
-from .failure import decline_if_unreadable, described_members
-from .handling import _Call, _current, unwind
+from .failure import decline_if_unreadable, described, described_members, passes_cancel_on
+from .greenlets import confine_running_loop, run_in_own_loop, watch_exit_code
+from .handling import _Call, _current, has_failure_log, keep_failure_context, log_failure, stand_in, unwind
 from .lending import adopt, lender
 from .run import Run, blame
 from .task_branches import TaskWait
@@ -37,23 +38,31 @@ __all__ = [
     "as_handler",
     "blame",
     "check_timeout",
+    "confine_running_loop",
     "decline_if_unreadable",
     "described_members",
     "encode_result",
     "enter",
     "finish_enqueues",
     "hand_over",
+    "has_failed",
+    "has_failure_log",
     "is_suspended",
     "join_called",
+    "keep_failure_context",
     "lease_end",
     "lender",
+    "log_failure",
     "passing_results",
+    "run_in_own_loop",
     "runner_of",
     "set_timed",
+    "stand_in",
     "task_codec",
     "unwind",
     "usable_hint",
     "wait_for_enqueues",
+    "watch_exit_code",
 ]
 
 
@@ -95,6 +104,11 @@ def is_suspended(job: Job[Any]) -> bool:
     return False
 
 
+def has_failed(job: Job[Any], error: BaseException) -> bool:
+    """Whether the error of its handler is more than the answer to a suspension or a cancel."""
+    return not is_suspended(job) and not passes_cancel_on(job, described(error))
+
+
 def check_timeout(job: Job[Any], timeout: object) -> None:
     """Refuses a wrong time-out of `join_called` before the child is started."""
     job._check_timeout(timeout)
@@ -119,4 +133,8 @@ def enter(job: Job[Any]) -> None:
 async def as_handler(work: Awaitable[Any]) -> Any:
     """Awaits the work of the job that was entered, in the task that a suspension cancels."""
     _current.get().task = asyncio.current_task()
-    return await work
+    try:
+        return await work
+    except BaseException:
+        keep_failure_context()
+        raise

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import queue
 import sys
 import threading
 from collections.abc import Callable, Iterator
@@ -10,7 +11,6 @@ from contextlib import nullcontext
 from contextvars import copy_context
 from datetime import timedelta
 from inspect import isawaitable, iscoroutine, iscoroutinefunction
-from queue import Empty, SimpleQueue
 from traceback import walk_stack
 from typing import Any
 
@@ -181,7 +181,8 @@ class Once:
         return _TIMED_OUT if is_late and has_failed else task.result()
 
     def _call_in_thread(self, timeout: float) -> Any:
-        outcome = SimpleQueue[tuple[Any, BaseException | None]]()
+        # The class is looked up now, because gevent may have replaced it since the import.
+        outcome: queue.SimpleQueue[tuple[Any, BaseException | None]] = queue.SimpleQueue()
 
         def call() -> None:
             try:
@@ -192,7 +193,7 @@ class Once:
         threading.Thread(target=copy_context().run, args=(call,), name="ponos-once", daemon=True).start()
         try:
             result, error = outcome.get(timeout=max(timeout, 0) if timeout < threading.TIMEOUT_MAX else None)
-        except Empty:
+        except queue.Empty:
             return _TIMED_OUT
         if error is not None:
             raise error

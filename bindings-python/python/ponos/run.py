@@ -7,8 +7,10 @@ import threading
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
+from weakref import WeakSet
 
 from .error import PonosError
+from .greenlets import track_descendants
 
 #: A resident may catch errors for ever.
 MAX_CALL_ERRORS = 10_000
@@ -26,6 +28,8 @@ class Run:
     #: The thread of a `def` handler, until another one waits with its job; and the threads that are not its branches.
     thread: int | None = None
     other_threads: list[threading.Thread] = field(default_factory=list)
+    #: Under gevent, the greenlets that a `def` handler has started.
+    greenlets: WeakSet[Any] | None = None
     #: What observes its tasks while some of them wait.
     watch: Any = None
     #: The errors of its calls by their `id`, each with the name of the last call that has raised it.
@@ -36,7 +40,9 @@ class Run:
     @classmethod
     def on_this_thread(cls) -> Run:
         """That of a handler which is about to be called here."""
-        return cls(thread=threading.get_ident(), other_threads=threading.enumerate())
+        return cls(
+            thread=threading.get_ident(), other_threads=threading.enumerate(), greenlets=track_descendants()
+        )
 
     def note(self, error: BaseException | None, name: str) -> None:
         """Notes the error of a call, if it has one."""

@@ -37,7 +37,7 @@ class ThreadWait:
 
 
 def _is_alone(run: Run) -> bool:
-    if run.thread is None:
+    if run.thread is None or any(not greenlet.dead for greenlet in run.greenlets or ()):
         return False
     threads = {thread for thread in threading.enumerate() if not thread.name.startswith(UNRELATED)}
     return threads.issubset(run.other_threads) and not any(map(_is_busy_executor, threads))

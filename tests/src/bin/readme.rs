@@ -12,8 +12,9 @@ use ponos_tests::driver::compile_kotlin;
 use ponos_tests::report::Report;
 
 /// Their blocks are files of larger projects or need a database, so tests of their own run them.
-const PROJECTS: [&str; 7] = [
+const PROJECTS: [&str; 8] = [
     "docs/django.md",
+    "docs/error-tracking.md",
     "docs/frameworks.md",
     "docs/kubernetes-workers.md",
     "docs/limiter-recipes.md",

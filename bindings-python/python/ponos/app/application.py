@@ -23,7 +23,7 @@ from .connection import Connection, PinnedUrls, Shared
 from .identity import Identity, calling_module
 from .middleware import Enqueue, Middleware
 from .relay import Relay
-from .task_function import TaskFunction, handler_of
+from .task_function import TaskFunction, explain_missing_methods, handler_of
 
 if TYPE_CHECKING:
     import typing_extensions
@@ -152,7 +152,7 @@ class App(Generic[V]):
         self._starts: list[Callable[[], object]] = []
         self._stops: list[Callable[[], object]] = []
         self._urls = PinnedUrls()
-        self._async = Shared(lambda url: asyncio.run(self._connect(url)))
+        self._async = Shared(lambda url: hosting.run_in_own_loop(self._connect(url)))
         self._sync = Shared(self._connect_sync)
 
     @overload
@@ -196,6 +196,8 @@ class App(Generic[V]):
             handler, function = handler_of(function, arguments), TaskFunction(self, kind, function, arguments)
         elif arguments.job_values is not None and self.codec in (None, json):
             handler = handler_of(function, arguments)
+        if arguments.is_handler:
+            explain_missing_methods(function, kind)
         if defaults:
             if not self._defaults:
                 self.middleware._enqueue.insert(0, self._add_defaults)
@@ -245,6 +247,7 @@ class App(Generic[V]):
 
         Errors: those of `ponos.open` and `client.pool`; the next call tries again.
         """
+        hosting.confine_running_loop()
         opening = self._async.get(self._urls.get(self.url))
         return opening.result() if opening.done() else await asyncio.wrap_future(opening)
 
@@ -254,6 +257,7 @@ class App(Generic[V]):
 
     async def close(self) -> None:
         """Closes what `open` and `open_sync` have opened. A later call opens it again."""
+        hosting.confine_running_loop()
         await hosting.wait_for_enqueues()
         await asyncio.to_thread(self.close_sync)
 
@@ -262,7 +266,7 @@ class App(Generic[V]):
         for waiting in self._sync.take():
             waiting.client.close()
         for awaited in self._async.take():
-            asyncio.run(awaited.client.close())
+            hosting.run_in_own_loop(awaited.client.close())
         self._urls.forget()
 
     async def _connect(self, url: str) -> Connection[Client, Pool[V]]:

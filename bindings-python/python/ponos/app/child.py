@@ -10,10 +10,12 @@ import io
 import itertools
 import os
 import pickle
+import queue
 import resource
 import signal
 import socket
 import sys
+import threading
 import traceback
 from collections.abc import Callable
 from concurrent.futures import Future, InvalidStateError
@@ -22,11 +24,9 @@ from contextvars import copy_context
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from queue import SimpleQueue
-from threading import Lock, Thread
 from typing import TYPE_CHECKING, Any
 
-from .. import hosting, log_text
+from .. import hosting, log_text, system
 from ..errors import InvalidError
 from . import log_lines, reaper
 from .awaiting import is_async
@@ -55,17 +55,23 @@ class Setup:
     url: str
     #: Whether it logs as `ponos worker` does.
     logs: bool
+    #: Whether the worker has a log for failed handlers. A child lacks one that was set up under `if __name__ == "__main__"`.
+    has_failure_log: bool
 
 
 class Link:
     """The connection to the worker, for all threads of a handler."""
 
     def __init__(self, connection: socket.socket) -> None:
-        self._connection, self._sending = connection, Lock()
+        # Under gevent, the worker's socket does not block, and this process needs one of gevent's class.
+        self._connection = socket.socket(fileno=connection.detach())
+        self._connection.setblocking(True)
+        system.after_fork(partial(_disown, self._connection))
+        self._sending = threading.Lock()
         self._numbers, self._calls = itertools.count(), dict[int, Future[Any]]()
         #: What the main thread is to do.
-        self.orders = SimpleQueue[Any]()
-        Thread(target=self._listen, name="ponos-link", daemon=True).start()
+        self.orders: queue.SimpleQueue[Any] = queue.SimpleQueue()
+        threading.Thread(target=self._listen, name="ponos-link", daemon=True).start()
 
     def send(self, *message: object) -> None:
         data = framed(*message)
@@ -107,9 +113,12 @@ class Link:
 def main(connection: socket.socket, setup: Setup, notice: StopNotice) -> None:
     """Runs tasks until the worker says stop."""
     _belong_to(setup.parent, connection)
-    link, loop = Link(connection), asyncio.new_event_loop()
     try:
-        app = _load(setup)
+        try:
+            app = _load(setup)
+        finally:
+            # After the import, in which the program may patch threads and sockets.
+            link, loop = Link(connection), asyncio.new_event_loop()
         for hook in app._starts:
             _call(loop, hook)
     except BaseException as error:  # noqa: BLE001 (the worker reports it)
@@ -119,7 +128,7 @@ def main(connection: socket.socket, setup: Setup, notice: StopNotice) -> None:
     while (order := link.orders.get())[0] == "task":
         _, run, kind, id = order
         job = RemoteJob(partial(link.ask, run), kind, id, partial(notice.read, run), app.codec)
-        link.send("ended", *copy_context().run(_run, app, loop, job), _memory())
+        link.send("ended", *copy_context().run(_run, app, loop, job, setup), _memory())
     for hook in reversed(app._stops):
         try:
             _call(loop, hook)
@@ -176,7 +185,9 @@ def _call(loop: asyncio.AbstractEventLoop, function: Callable[..., Any], *job: R
         hosting.finish_enqueues(loop)
 
 
-def _run(app: Application, loop: asyncio.AbstractEventLoop, job: RemoteJob) -> tuple[bytes | None, object]:
+def _run(
+    app: Application, loop: asyncio.AbstractEventLoop, job: RemoteJob, setup: Setup
+) -> tuple[bytes | None, object]:
     """The encoded result of a task, and its failure."""
     enter(job)
     try:
@@ -184,7 +195,10 @@ def _run(app: Application, loop: asyncio.AbstractEventLoop, job: RemoteJob) -> t
     except BaseException as error:  # noqa: BLE001 (the worker reports it)
         hosting.blame(job, error)
         hosting.decline_if_unreadable(job, error)
-        return None, _failure(error)
+        logs_here = hosting.has_failure_log() or not setup.has_failure_log
+        if logs_here and hosting.has_failed(job, error):
+            hosting.log_failure(job, error)
+        return None, _failure(error, is_logged=logs_here)
     try:
         return None if out is None else hosting.encode_result(app.codec, out), None
     except Exception as error:  # noqa: BLE001 (the work is done, and must not run again)
@@ -192,7 +206,7 @@ def _run(app: Application, loop: asyncio.AbstractEventLoop, job: RemoteJob) -> t
         return None, None
 
 
-def _failure(error: BaseException) -> tuple[str, str]:
+def _failure(error: BaseException, is_logged: bool = False) -> tuple[str, str, bool]:
     """The name of an exception, and its message with the program's frames: it may not survive pickling itself."""
     frames = [
         (frame, line)
@@ -204,7 +218,7 @@ def _failure(error: BaseException) -> tuple[str, str]:
     lines += traceback.StackSummary.extract(iter(frames[-FRAMES:])).format()
     if (cause := error.__cause__ if error.__suppress_context__ else error.__context__) is not None:
         lines.append(f"caused by {type(cause).__name__}: {_message(cause)}")
-    return type(error).__name__, "".join(lines).rstrip()
+    return type(error).__name__, "".join(lines).rstrip(), is_logged
 
 
 def _message(error: BaseException) -> str:

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import os
 import re
+import threading
 from collections.abc import Callable
 from concurrent.futures import Future
 from dataclasses import dataclass
 from pathlib import Path
-from threading import Thread
 from typing import Generic, TypeVar
 from urllib.parse import quote, unquote
 
@@ -74,7 +74,7 @@ class Shared(Generic[T]):
         future = Future[T]()
         future.set_running_or_notify_cancel()  # a caller that is cancelled must not cancel it for the others
         if (known := self._opened.setdefault(key, future)) is future:
-            Thread(target=self._fill, args=(key, future), name="ponos-open", daemon=True).start()
+            threading.Thread(target=self._fill, args=(key, future), name="ponos-open", daemon=True).start()
         return known
 
     def _fill(self, key: tuple[int, str], future: Future[T]) -> None:

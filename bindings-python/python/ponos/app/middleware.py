@@ -100,13 +100,27 @@ class Middleware:
 
         async def awaited(job: Any) -> Any:
             job = self.wrap(job) if self._enqueue else job
-            return await _awaited_within(self._handler, job, partial(handler, job))
+            return await _awaited_within([*self._handler, _FailureContext], job, partial(handler, job))
 
         def called(job: Any) -> Any:
             job = self.wrap(job) if self._enqueue else job
-            return _called_within(self._handler, job, partial(handler, job))
+            return _called_within([*self._handler, _FailureContext], job, partial(handler, job))
 
         return awaited if is_async(handler) else called
+
+
+class _FailureContext:
+    """The innermost layer around a handler, so that its failure is logged with the context of all other layers."""
+
+    def __init__(self, job: object) -> None:
+        pass
+
+    def __enter__(self) -> None:
+        pass
+
+    def __exit__(self, kind: object, error: object, traceback: object) -> None:
+        if error is not None:
+            hosting.keep_failure_context()
 
 
 class _Wrapped:

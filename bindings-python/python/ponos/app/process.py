@@ -59,6 +59,7 @@ class Process:
         with theirs:
             self._process = context.Process(target=child.main, args=(theirs, setup, self._notice))
             self._process.start()
+        self._end_exit_watch = hosting.watch_exit_code(self._process)
         self._group = self._process.pid
         assert self._group is not None
         reaper.watch(self._group)
@@ -140,7 +141,9 @@ class Process:
                     self._job.postpone(0)
                     return None
                 if failure is not None:
-                    raise type(failure[0], (Exception,), {"__module__": "builtins"})(failure[1])
+                    name, message, is_logged = failure
+                    copy = type(name, (Exception,), {"__module__": "builtins"})(message)
+                    raise hosting.stand_in(copy, None) if is_logged else copy
                 return result  # type: ignore[no-any-return]
             case None:
                 await self.kill()
@@ -224,3 +227,4 @@ class Process:
             (self._writer or self._connection).close()
         while self._process.exitcode is None:
             await asyncio.sleep(POLL)
+        self._end_exit_watch()

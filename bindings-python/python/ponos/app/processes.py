@@ -235,4 +235,5 @@ def _setup(app: Application) -> Setup:
         [*app.handlers],
         app._urls.get(app.url),
         log_lines.is_installed(),
+        hosting.has_failure_log(),
     )

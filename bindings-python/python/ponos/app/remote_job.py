@@ -48,6 +48,9 @@ class RemoteJob(sync.Job[Any], Job[Any]):  # type: ignore[misc]
         # Its function has to run here.
         return (Job if on_event_loop() else sync.Job).once(self, name, run, **options)
 
+    def _ask(self, operation: str, *args: object) -> Any:
+        return self._ask_worker("_ask", ((operation, *args), {})).result()
+
     def _tell(self, operation: str, *args: object) -> None:
         self._ask_worker("_tell", ((operation, *args), {}))
 

@@ -9,7 +9,7 @@ from typing import Any
 from django.db import close_old_connections, connections, reset_queries
 from django.utils import timezone
 
-from .. import PonosError, log_text, sync
+from .. import PonosError, hosting, log_text, sync
 from .backend import PonosBackend
 from .framework import TaskContext, TaskError, TaskResult, TaskResultStatus, signals
 from .results import read_result, update
@@ -37,7 +37,7 @@ def run_task(backend: PonosBackend, retries: int, job: sync.Job[Any]) -> Any:
         return_value = _attempt(type(backend), result, job, is_last=job.attempt > retries)
     except BaseException as error:  # noqa: BLE001 (it is raised again under another name)
         cause = error.__cause__ if error.__suppress_context__ else error.__context__
-        raise named_by_path(error) from cause
+        raise hosting.stand_in(named_by_path(error), error) from cause
     finally:
         # Also within CONN_MAX_AGE: this thread may never get another task, and no other thread can close them.
         connections.close_all()

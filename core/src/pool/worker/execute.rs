@@ -364,7 +364,9 @@ impl Runner {
             // Its error is the answer to its cancellation.
             Err(error) if run.call.status().level == Some(CancelLevel::Cancelled) => Outcome::Failed(error),
             Err(error) => {
-                tracing::warn!(?id, ?kind, attempt, error = ?first_line(&error), "the handler failed");
+                if !self.runtime.host.logs_failures() {
+                    tracing::warn!(?id, ?kind, attempt, error = ?first_line(&error), "the handler failed");
+                }
                 let is_final = run.journal.lock().is_final(&error) && !run.task.is_resident();
                 if is_final { Outcome::GiveUp(error) } else { Outcome::Failed(error) }
             }

@@ -22,6 +22,14 @@ pub enum Host {
     Foreign,
 }
 
+impl Host {
+    /// Whether the language logs a failed handler in place of the core. It has the exception and the context of the call.
+    #[must_use]
+    pub const fn logs_failures(self) -> bool {
+        matches!(self, Self::Foreign)
+    }
+}
+
 /// The calls of one worker, consumer or set of commands.
 #[derive(Debug)]
 pub struct Runtime<W> {

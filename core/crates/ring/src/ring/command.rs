@@ -87,9 +87,11 @@ impl Handlers {
         let (ended, most) = (self.ended.clone(), self.most);
         let late = time::now() + Duration::from_millis(patience);
         let name = command.name.clone();
+        let host = calls.host;
         let (invocation, permit) = Invocation::admit(&calls, command);
         self.tasks.spawn(async move {
             let ended_so = invocation.run(permit, native, late).await;
+            let is_logged = host.logs_failures() && matches!(ended_so, Ok(Err(_)));
             let outcome = ended_so.ok().map(|ended| match ended {
                 Ok(result) if result.len() <= most => Outcome::Done(result),
                 Ok(result) => {
@@ -98,7 +100,7 @@ impl Handlers {
                 Err(error) => Outcome::Failed(error),
             });
             match &outcome {
-                Some(Outcome::Failed(error)) => {
+                Some(Outcome::Failed(error)) if !is_logged => {
                     tracing::warn!(target: "ponos::ring", command = name, error, "a handler failed");
                 }
                 None => tracing::warn!(target: "ponos::ring", command = name, "a handler took too long"),
