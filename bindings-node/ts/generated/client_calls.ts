@@ -178,8 +178,8 @@ export abstract class ClientCalls extends Scope {
   /**
    * Writes all maps, streams and pools of a scope to a new file, with their parts. A read-only user may do it.
    *
-   * *Errors*: `not_found` for an empty scope or a lost part; `invalid` if the file exists or cannot
-   * be written; `closed`, `timeout`, `unavailable`.
+   * *Errors*: `not_found` for an empty scope or a lost part; `invalid` if the file exists or cannot be
+   * written; `closed`, `timeout`, `unavailable`.
    * *Consistency*: it is no snapshot. Stop the writers first; the result lists the objects that changed
    * meanwhile.
    * *Cost*: three scans as in `objects`, and a round trip for each 400 records or 256 KiB.
