@@ -33,6 +33,15 @@ test("an install from git gets the same package, on any platform", () => {
   assert.deepEqual([fromGit.os, fromGit.cpu, fromGit.libc], [undefined, undefined, undefined]);
 });
 
+test("the loader names the package of each platform literally, so that tracers find it", () => {
+  const tarball = join(ROOT, "target/packages/npm", `ponos-ponos-${manifest.version}.tgz`);
+  const { optionalDependencies } = JSON.parse(
+    spawnSync("tar", ["-xOf", tarball, "package/package.json"]).stdout,
+  );
+  const required = read(folder, "dist/native.js").match(/(?<=require\(")@ponos[^"]+/g);
+  assert.deepEqual(required.sort(), Object.keys(optionalDependencies).sort());
+});
+
 test("the package for a registry loads the library from that of the platform, or names it", (t) => {
   const cwd = mkdtempSync(join(tmpdir(), "ponos-"));
   t.after(() => rmSync(cwd, { recursive: true }));
