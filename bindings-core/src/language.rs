@@ -122,7 +122,11 @@ impl Language {
 
     /// What says when something was.
     pub(crate) const fn moments(self) -> &'static str {
-        if matches!(self, Self::Python) { "a number or a datetime with a time zone" } else { "a number" }
+        match self {
+            Self::Python => "a number or a datetime with a time zone",
+            Self::Node => "a time since 1970",
+            Self::Go | Self::Kotlin => "a number",
+        }
     }
 
     /// What chooses keys to watch.

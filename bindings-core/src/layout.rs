@@ -31,7 +31,7 @@ pub const OBJECT: u8 = 10;
 pub const RECORD: u8 = 11;
 /// Among answers, eight bytes: a small whole number, which has no need of 64 bits.
 pub const COUNT: u8 = 12;
-/// Among answers, eight bytes: a moment, in milliseconds since 1970.
+/// Eight bytes: a moment, in milliseconds since 1970.
 pub const TIME: u8 = 13;
 /// Among arguments, a length and that many bytes of text: a whole number of any size, in decimal.
 pub const LARGE: u8 = 14;

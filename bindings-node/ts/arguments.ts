@@ -41,7 +41,7 @@ export class Arguments {
     } else if (value instanceof Handle) {
       this.#eight(is.OBJECT, BigInt(value.number));
     } else if (isDate(value)) {
-      this.add(value.getTime());
+      this.#date(value.getTime());
     } else if (value instanceof URL) {
       this.add(value.href);
     } else if (depth === is.DEEP) {
@@ -49,6 +49,12 @@ export class Arguments {
     } else {
       this.#many(value, depth + 1);
     }
+  }
+
+  /** A date has its own tag: as a number, the core would take it for a duration of decades. */
+  #date(sinceEpochMs: number): void {
+    if (sinceEpochMs >= 0) this.#eight(is.TIME, BigInt(sinceEpochMs));
+    else this.#text(is.OTHER, sinceEpochMs < 0 ? "a Date before 1970" : "an invalid Date");
   }
 
   /** Appends the values of a list, or the names and values of an object. */

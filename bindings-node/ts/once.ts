@@ -11,7 +11,6 @@ import type { Handle } from "./handle.js";
 import type { Content } from "./packed.js";
 import { call, read } from "./queue.js";
 import { restoreError, storeError } from "./stored_error.js";
-import { refuseDate } from "./waits.js";
 
 /** A longer timer of Node fires at once. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
@@ -62,7 +61,6 @@ export async function runOnce<R>(
     throw new TypeError(`once takes a function, not ${show(run)}: write () => f()`);
   if (isGiven(retryIf) && typeof retryIf !== "function")
     throw new TypeError(`retryIf is a function, not ${show(retryIf)}`);
-  [timeoutMs, retryAfterMs, retryAfterMaxMs].forEach(refuseDate);
   if ([retryAfterMs, retryAfterMaxMs, retryIf].some(isGiven))
     read(job, "job.set_backoff", [name, retries, retryAfterMs, retryAfterMaxMs]);
   const values = checkpointValues(pool, codec);

@@ -1,6 +1,5 @@
 // The durable waits of a job. Node shows no branches of a handler, but a wait with a signal of its own has something beside it.
 
-import { isDate } from "node:util/types";
 import { noteError } from "./blame.js";
 import type { Handle } from "./handle.js";
 import { type CallOptions, call, read } from "./queue.js";
@@ -18,8 +17,6 @@ export async function durableWait<A>(
   args: [name: string, ...others: unknown[]],
   options?: CallOptions & { timeoutMs?: number | undefined },
 ): Promise<A> {
-  refuseDate(args[1]);
-  refuseDate(options?.timeoutMs);
   const signal = options?.signal;
   const isAbortable = signal && !handlerSignals.has(signal);
   if (isAbortable) countAbortable(job, 1);
@@ -41,14 +38,5 @@ function countAbortable(job: Handle, change: number): void {
 
 /** @internal Refuses a wrong time-out before anything is stored. */
 export function checkTimeout(job: Handle, timeoutMs: number | undefined): void {
-  refuseDate(timeoutMs);
   if (timeoutMs !== undefined) read(job, "job.check_timeout", [{ timeoutMs }]);
-}
-
-/** @internal A date crosses as a number, so the core would wait for as long as it is after 1970. */
-export function refuseDate(duration: unknown): void {
-  if (isDate(duration))
-    throw new TypeError(
-      "a duration is a number of milliseconds, not a Date: give date.getTime() - Date.now()",
-    );
 }

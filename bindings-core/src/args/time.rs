@@ -7,7 +7,7 @@ use ponos::{Error, Result, Ttl};
 
 use super::{Argument, EXACT, mistyped};
 use crate::language::{Language, spoken};
-use crate::plain::Plain;
+use crate::plain::{Misuse, Plain};
 
 /// The longest time, in milliseconds: 100 years, as the core has it.
 const LONGEST: f64 = 100.0 * 365.0 * 24.0 * 3_600_000.0;
@@ -58,6 +58,11 @@ pub(crate) fn object_ttl(
 fn duration(language: Language, name: &str, given: Plain) -> Result<Duration> {
     let named = NAMED.iter().find(|(known, ..)| *known == name);
     let (_, what, least) = named.copied().unwrap_or((name, name, 0.0));
+    if language == Language::Node && matches!(given, Plain::Time(_)) {
+        let advice = "give date.getTime() - Date.now()";
+        let message = format!("{} is a number of milliseconds, not a Date: {advice}", language.option(name));
+        return Err(Error::invalid(message).with_source(Misuse::Type));
+    }
     if matches!(given, Plain::Nil | Plain::Time(_)) {
         return Err(mistyped(what, Duration::WANTED, &given));
     }

@@ -113,6 +113,7 @@ fn unpack_one(bytes: &mut &[u8], object: &impl Fn(u64) -> Object, depth: u8) -> 
         layout::TEXT => Plain::Text(text(take_bytes(bytes)?)?.into()),
         layout::BYTES => Plain::Bytes(Bytes::copy_from_slice(take_bytes(bytes)?)),
         layout::UNSIGNED => Plain::Int(u64::from_le_bytes(take(bytes)?).into()),
+        layout::TIME => Plain::Time(u64::from_le_bytes(take(bytes)?)),
         layout::LARGE => {
             let number = text(take_bytes(bytes)?)?;
             number.parse().map_or(Plain::Large(number), Plain::Int)
