@@ -150,8 +150,8 @@ func (c *Client) MapEntries(ctx context.Context, scope string, name string, opti
 // ExportScope writes all maps, streams and pools of a scope to a new file, with their parts. A read-only user may do
 // it.
 //
-// Errors: [ErrNotFound] for an empty scope or a lost part; [ErrInvalid] if the file exists or cannot be
-// written; [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Errors: [ErrNotFound] for an empty scope or a lost part; [ErrInvalid] if the file exists or cannot be written;
+// [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Consistency: it is no snapshot. Stop the writers first; the result lists the objects that changed meanwhile.
 // Cost: three scans as in Objects, and a round trip for each 400 records or 256 KiB.
 func (c *Client) ExportScope(ctx context.Context, scope string, path string) (Transfer, error) {
@@ -3379,7 +3379,7 @@ func (k TaskKind[P, R]) Enqueue(ctx context.Context, pool *Pool[any], payload P,
 	if err != nil {
 		return nil, err
 	}
-	return &Task[R]{coded[R]{task.handle, jsonLike[R](pool.codec)}}, nil
+	return &Task[R]{codedAsJSON[R](task)}, nil
 }
 
 // Dispatch does [Pool.Dispatch] for this kind. The task has the type of the result: for its payload, use [Pool.Task].
@@ -3388,7 +3388,7 @@ func (k TaskKind[P, R]) Dispatch(ctx context.Context, pool *Pool[any], key strin
 	if err != nil {
 		return nil, err
 	}
-	return &Task[R]{coded[R]{task.handle, jsonLike[R](pool.codec)}}, nil
+	return &Task[R]{codedAsJSON[R](task)}, nil
 }
 
 // EnqueueAndNotify does [Pool.EnqueueAndNotify] for this kind. The task has the type of the result: for its payload, use [Pool.Task].
@@ -3397,7 +3397,7 @@ func (k TaskKind[P, R]) EnqueueAndNotify(ctx context.Context, pool *Pool[any], p
 	if err != nil {
 		return nil, err
 	}
-	return &Task[R]{coded[R]{task.handle, jsonLike[R](pool.codec)}}, nil
+	return &Task[R]{codedAsJSON[R](task)}, nil
 }
 
 // Map opens a map: subscribes to its changes and loads its entries. A map that does not exist is empty; the first write

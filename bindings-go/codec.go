@@ -7,12 +7,16 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"unicode/utf8"
 )
 
 // Codec makes bytes of values and values of bytes. Its name is kept with the map or stream, so that two languages cannot
 // disagree about what the bytes mean; "json" and "text" mean the same in every language.
+//
+// On a pool, a codec of your own also gets the values of [Once], [Signal] and the like, if T is any, string or []byte. It may
+// get them as JSON text. Those that it cannot take are stored as plain JSON, with a warning.
 type Codec[T any] interface {
 	// Name is what the codec is called in all languages.
 	Name() string
@@ -26,6 +30,8 @@ type Codec[T any] interface {
 // are refused. Into an any, numbers decode as float64. It warns once if that rounds a whole number, or if it replaces bytes of
 // a string that are not UTF-8: [ExactJSON] does neither. A nil slice or map is null, of which a pool warns: a list or map of
 // another language does not read that.
+//
+// A pool of JSON[any] rounds nothing: a whole number whose digits a float64 would change is a [json.Number].
 func JSON[T any]() Codec[T] { return jsonCodec[T]{} }
 
 // ExactJSON is [JSON] that loses nothing. Into an any, numbers decode as [json.Number], so 64-bit numbers stay exact. It refuses
@@ -34,12 +40,6 @@ func JSON[T any]() Codec[T] { return jsonCodec[T]{} }
 func ExactJSON[T any]() Codec[T] { return jsonCodec[T]{exact: true} }
 
 type jsonCodec[T any] struct{ exact bool }
-
-// jsonLike is JSON for another type, and exact if the codec of the pool is.
-func jsonLike[T, P any](pool Codec[P]) Codec[T] {
-	known, _ := asJSON(pool)
-	return jsonCodec[T]{known.exact}
-}
 
 // asJSON finds the JSON codec of this package behind a pool's middleware.
 func asJSON[T any](codec Codec[T]) (jsonCodec[T], bool) {
@@ -100,6 +100,16 @@ func (c jsonCodec[T]) Decode(data []byte) (value T, err error) {
 	return value, err
 }
 
+// decodeOfTask rounds nothing in a bare any. A TaskKind needs a pool of that, so the program has not chosen float64.
+func (c jsonCodec[T]) decodeOfTask(data []byte) (T, error) {
+	if c.exact || reflect.TypeFor[T]() != reflect.TypeFor[any]() || !hasLongNumber(data) {
+		return c.Decode(data)
+	}
+	plain, err := unmarshalUnrounded(data)
+	value, _ := plain.(T)
+	return value, err
+}
+
 // Text is the codec "text": UTF-8.
 func Text() Codec[string] { return textCodec{} }
 
@@ -131,12 +141,37 @@ type coded[T any] struct {
 	codec Codec[T]
 }
 
-// codedAs is the same object for values of another type, which are JSON. Those of its own type keep their codec.
-func codedAs[V, T any](c coded[T]) coded[V] {
-	if same, ok := any(c).(coded[V]); ok {
-		return same
+// anyCoded is a coded of any type.
+type anyCoded interface{ untyped() untypedCoded }
+
+type untypedCoded struct {
+	handle *handle
+	codec  any
+	exact  bool
+	own    *ownCodec
+}
+
+func (c coded[T]) untyped() untypedCoded {
+	known, _ := asJSON(c.codec)
+	return untypedCoded{c.handle, c.codec, known.exact, ownCodecOf(c.codec)}
+}
+
+// codedAs is the same object for values of any type. Those of its own type keep their codec.
+func codedAs[V any](object anyCoded) coded[V] {
+	c := object.untyped()
+	if same, ok := c.codec.(Codec[V]); ok {
+		return coded[V]{c.handle, same}
 	}
-	return coded[V]{c.handle, jsonLike[V](c.codec)}
+	return codedAsJSON[V](object)
+}
+
+// codedAsJSON is the same object for values that are JSON. That is exact if its codec is, and goes through a codec of the program.
+func codedAsJSON[V any](object anyCoded) coded[V] {
+	c := object.untyped()
+	if c.own != nil {
+		return coded[V]{c.handle, throughOwn[V]{own: c.own}}
+	}
+	return coded[V]{c.handle, jsonCodec[V]{c.exact}}
 }
 
 // of is the codec for one operation, which its errors name.
@@ -159,12 +194,32 @@ func (c coder[T]) Encode(value T) ([]byte, error) {
 }
 
 func (c coder[T]) Decode(data []byte) (T, error) {
-	value, err := c.codec.Decode(data)
+	value, err := c.decode(data)
 	// An empty checkpoint has no value, unless the codec knows one that is written so.
 	if err != nil && len(data) == 0 && (c.operation == "job.recall" || c.operation == "job.wait") {
 		return *new(T), nil
 	}
 	return value, c.fault("read", err)
+}
+
+func (c coder[T]) decode(data []byte) (T, error) {
+	if !isOfTask(c.operation) {
+		return c.codec.Decode(data)
+	}
+	if typed, ok := c.codec.(throughOwn[T]); ok {
+		return typed.decodeFor(c.operation, data)
+	}
+	if codedText, isMarked := bytes.CutPrefix(data, []byte(codedJSONMark)); isMarked {
+		if own := ownCodecOf(c.codec); own != nil && isTextType(own.takes) {
+			return c.codec.Decode(codedText)
+		} else if own != nil {
+			return throughOwn[T]{own: own}.Decode(data)
+		}
+	}
+	if known, ok := asJSON(c.codec); ok {
+		return known.decodeOfTask(data)
+	}
+	return c.codec.Decode(data)
 }
 
 func (c coder[T]) fault(verb string, cause error) error {

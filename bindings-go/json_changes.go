@@ -54,6 +54,36 @@ func unmarshalExact(data []byte, into any, refusesUnknown bool) error {
 	return nil
 }
 
+// unmarshalUnrounded gives a float64 for each number that keeps its digits as one, and a json.Number for the others.
+func unmarshalUnrounded(data []byte) (plain any, _ error) {
+	if err := unmarshalExact(data, &plain, false); err != nil {
+		return nil, err
+	}
+	return replaceScalars(plain, func(number json.Number) any {
+		if float, err := number.Float64(); err == nil && !isInexact(number.String()) {
+			return float
+		}
+		return number
+	}), nil
+}
+
+// replaceScalars changes decoded JSON in place.
+func replaceScalars[S any](plain any, replace func(S) any) any {
+	switch known := plain.(type) {
+	case []any:
+		for at, part := range known {
+			known[at] = replaceScalars(part, replace)
+		}
+	case map[string]any:
+		for key, part := range known {
+			known[key] = replaceScalars(part, replace)
+		}
+	case S:
+		return replace(known)
+	}
+	return plain
+}
+
 // hasLongNumber is whether a number begins with as many digits as 2^53 has.
 func hasLongNumber(data []byte) bool {
 	const long = 16

@@ -5,15 +5,14 @@ package ponos
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 )
 
 // Once calls run and stores its result as a checkpoint. Each later run of the task gets the stored result, and does not
 // call it. The first run gets the stored result too, so all runs see the same value.
 //
-// If R is the type of the pool, the pool's codec encodes it. Any other type is stored as JSON. Use struct{} for a
-// function without a result.
+// If R is the type of the pool, the pool's codec encodes it. Any other type is JSON, which goes through a [Codec] of
+// your own. Use struct{} for a function without a result.
 //
 // If the handler fails with an error of run, the next attempt calls run again. If it goes on, later runs get a copy of the
 // error, with its text and its exported fields. Test that with [errors.Is] and [errors.As], not with == or a type switch.
@@ -181,10 +180,6 @@ func (o onceCall[R]) encode(result R) (encoded []byte, err error) {
 	if _, isNothing := any(&result).(*struct{}); isNothing {
 		return nil, nil
 	}
-	defer func() {
-		if panicked := recover(); panicked != nil {
-			err = fmt.Errorf("panic: %v", panicked)
-		}
-	}()
+	defer recoverInto(&err)
 	return o.job.of("job.once").Encode(result)
 }

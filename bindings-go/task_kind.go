@@ -24,6 +24,11 @@ func (k TaskKind[P, R]) Handler(run func(ctx context.Context, payload P, job *Jo
 	}
 }
 
+// Schedule does [Pool.Schedule] for this kind.
+func (k TaskKind[P, R]) Schedule(ctx context.Context, pool *Pool[any], name string, payload P, options ...ScheduleOption) error {
+	return pool.Schedule(ctx, name, k.Name, payload, options...)
+}
+
 // Call does [Job.Call] for this kind.
 func (k TaskKind[P, R]) Call(ctx context.Context, job *Job[any], name string, payload P, options ...TaskOption) (R, error) {
 	return k.CallWithin(ctx, job, name, payload, SignalOptions{}, options...)
@@ -53,5 +58,5 @@ func (k TaskKind[P, R]) JoinWithin(ctx context.Context, job *Job[any], name stri
 // JobAs returns the same job of a JSON pool with values of another type: for the results of its predecessors, its messages or
 // its kept state. Add child tasks through the original job, which has the middleware.
 func JobAs[T, P any](job *Job[P]) *Job[T] {
-	return &Job[T]{coded[T]{job.handle, jsonLike[T](job.codec)}}
+	return &Job[T]{codedAsJSON[T](job)}
 }

@@ -64,7 +64,7 @@ func (k TaskKind[P, R]) EnqueueIn(ctx context.Context, tx SQLTx, pool *Pool[any]
 	if err := Submit(ctx, tx, statement); err != nil {
 		return nil, err
 	}
-	return &Task[R]{coded[R]{task.handle, jsonLike[R](pool.codec)}}, nil
+	return &Task[R]{codedAsJSON[R](task)}, nil
 }
 
 // SignalStatement is [Task.SignalStatement] for a value with a type of its own. If S is not the type of the task, it is sent

@@ -21,7 +21,8 @@ func waitingAtMost(timeout time.Duration) SignalOptions {
 	return SignalOptions{Timeout: &timeout}
 }
 
-// Signal is [Task.Signal] for a value with a type of its own. If S is not the type of the task, it is sent as JSON.
+// Signal is [Task.Signal] for a value with a type of its own. If S is not the type of the task, it is sent as JSON,
+// which goes through a [Codec] of your own.
 func Signal[S, T any](ctx context.Context, task *Task[T], name string, value S) error {
 	typed := Task[S]{codedAs[S](task.coded)}
 	return typed.Signal(ctx, name, value)

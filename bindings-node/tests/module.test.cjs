@@ -8,6 +8,7 @@ test("require gives the same classes and the same event loop as import", async (
   const imported = await import("@ponos/ponos");
   const names = [
     "PonosError",
+    "SignalKind",
     "Step",
     "TaskKind",
     "bytes",

@@ -46,6 +46,7 @@ export type { Middleware } from "./middleware.js";
 export type { OnceOptions } from "./once.js";
 export type * from "./option_values.js";
 export { type CallOptions, version } from "./queue.js";
+export { SignalKind } from "./signal_kind.js";
 export type { Delivery, SinkItem } from "./sink.js";
 export type { Snapshot } from "./snapshot.js";
 export { Step } from "./step.js";

@@ -655,9 +655,9 @@ public class Client internal constructor(
      * Writes all maps, streams and pools of a scope to a new file, with their parts. A read-only user may
      * do it.
      *
-     * Errors: [PonosException.NotFound] for an empty scope or a lost part;
-     * [PonosException.Invalid] if the file exists or cannot be written; [PonosException.Closed],
-     * [PonosException.Timeout], [PonosException.Unavailable].
+     * Errors: [PonosException.NotFound] for an empty scope or a lost part; [PonosException.Invalid] if the
+     * file exists or cannot be written; [PonosException.Closed], [PonosException.Timeout],
+     * [PonosException.Unavailable].
      *
      * Consistency: it is no snapshot. Stop the writers first; the result lists the objects that changed
      * meanwhile.
@@ -1218,7 +1218,7 @@ public class PonosMap<T : Any> internal constructor(
         get() = handle.now("map.status").asStatus()
 
     /** The same object, with values of another type. Both codecs must have the same name. */
-    public fun <V : Any> withCodec(codec: Codec<V>): PonosMap<V> = PonosMap(handle, codec.inPlaceOf(this.codec))
+    public fun <V : Any> withCodec(codec: Codec<V>): PonosMap<V> = PonosMap(handle, codec.namedAs(this.codec))
 
     /** Runs [block], and then [release], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (PonosMap<T>) -> R): R = endAfter({ release() }) { block(this) }
@@ -1695,7 +1695,7 @@ public class Multistore<T : Any> internal constructor(
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
-    public fun <V : Any> withCodec(codec: Codec<V>): Multistore<V> = Multistore(handle, codec.inPlaceOf(this.codec))
+    public fun <V : Any> withCodec(codec: Codec<V>): Multistore<V> = Multistore(handle, codec.namedAs(this.codec))
 
     override fun toString(): String = if (handle.isFreed) "Multistore" else "Multistore(${handle.name})"
 }
@@ -5571,7 +5571,7 @@ public class Store<T : Any> internal constructor(
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
-    public fun <V : Any> withCodec(codec: Codec<V>): Store<V> = Store(handle, codec.inPlaceOf(this.codec))
+    public fun <V : Any> withCodec(codec: Codec<V>): Store<V> = Store(handle, codec.namedAs(this.codec))
 
     override fun toString(): String = if (handle.isFreed) "Store" else "Store(${handle.name})"
 }
@@ -5695,7 +5695,7 @@ public class PonosChannel<T : Any> internal constructor(
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
-    public fun <V : Any> withCodec(codec: Codec<V>): PonosChannel<V> = PonosChannel(handle, codec.inPlaceOf(this.codec))
+    public fun <V : Any> withCodec(codec: Codec<V>): PonosChannel<V> = PonosChannel(handle, codec.namedAs(this.codec))
 
     override fun toString(): String = if (handle.isFreed) "PonosChannel" else "PonosChannel(${handle.name})"
 }
@@ -5898,7 +5898,7 @@ public class PubSub<T : Any> internal constructor(
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
-    public fun <V : Any> withCodec(codec: Codec<V>): PubSub<V> = PubSub(handle, codec.inPlaceOf(this.codec))
+    public fun <V : Any> withCodec(codec: Codec<V>): PubSub<V> = PubSub(handle, codec.namedAs(this.codec))
 
     override fun toString(): String = if (handle.isFreed) "PubSub" else "PubSub(${handle.name})"
 }
@@ -6003,7 +6003,7 @@ public class Command<T : Any> internal constructor(
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
-    public fun <V : Any> withCodec(codec: Codec<V>): Command<V> = Command(handle, codec.inPlaceOf(this.codec))
+    public fun <V : Any> withCodec(codec: Codec<V>): Command<V> = Command(handle, codec.namedAs(this.codec))
 
     override fun toString(): String = if (handle.isFreed) "Command" else "Command($name $key)"
 }
@@ -6803,7 +6803,7 @@ public class Stream<T : Any> internal constructor(
     }
 
     /** The same object, with values of another type. Both codecs must have the same name. */
-    public fun <V : Any> withCodec(codec: Codec<V>): Stream<V> = Stream(handle, codec.inPlaceOf(this.codec))
+    public fun <V : Any> withCodec(codec: Codec<V>): Stream<V> = Stream(handle, codec.namedAs(this.codec))
 
     /** Runs [block], and then [release], also after an exception or a cancellation. */
     public suspend inline fun <R> use(block: (Stream<T>) -> R): R = endAfter({ release() }) { block(this) }

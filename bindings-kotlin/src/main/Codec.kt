@@ -82,12 +82,21 @@ private inline fun <R> Codec<*>.attempt(verb: String, unread: ByteArray? = null,
 internal fun <T : Any> Codec<T>.write(value: T): ByteArray = attempt("write") { encode(value) }
 
 /** Only warns of a result that would arrive changed: its work is done, and to refuse it would lose more. */
-internal fun <T : Any> Codec<T>.writeResult(value: T): ByteArray =
-    if (this is JsonCodec) attempt("write") { encode(value, refusesChanges = false) } else write(value)
+internal fun <T : Any> Codec<T>.writeResult(value: T): ByteArray = attempt("write") {
+    when (this) {
+        is JsonCodec -> encode(value, refusesChanges = false)
+        is ThroughOwn -> carry(value, json.encode(value, refusesChanges = false))
+        else -> encode(value)
+    }
+}
 
-internal fun <T : Any> Codec<T>.read(bytes: ByteArray): T = attempt("read", bytes) { decode(bytes) }
+internal fun <T : Any> Codec<T>.read(bytes: ByteArray): T = attempt("read", bytes) { decodeStored(bytes) }
 
-internal fun <T : Any> Codec<T>.inPlaceOf(opened: Codec<*>): Codec<T> = also {
+/** This codec for the values of a pool that was opened with another one. */
+internal fun <T : Any> Codec<T>.inPlaceOf(opened: Codec<*>): Codec<T> =
+    namedAs(opened).plainJson?.through(opened) ?: Substitute(this, opened)
+
+internal fun <T : Any> Codec<T>.namedAs(opened: Codec<*>): Codec<T> = also {
     if (name != opened.name) {
         throw PonosException.Invalid("the codec $name needs an object that is opened with $name, not ${opened.name}")
     }

@@ -28,7 +28,7 @@ internal class JsonCodec<T : Any>(
 
     /** The same format and exactness for another type. */
     @Suppress("UNCHECKED_CAST")
-    fun <V : Any> of(type: KType): Codec<V> =
+    fun <V : Any> of(type: KType): JsonCodec<V> =
         JsonCodec(format.serializersModule.serializer(type) as KSerializer<V>, format, isExact)
 
     override fun encode(value: T): ByteArray = encode(value, refusesChanges = isExact)
@@ -67,9 +67,9 @@ internal class JsonCodec<T : Any>(
     }
 }
 
-/** JSON for another type, with the settings of this codec if it is one for JSON. */
+/** JSON for another type: with this codec's settings if it is JSON, or through it if it is the program's. */
 @PublishedApi
 internal fun <V : Any> Codec<*>.jsonOf(type: KType): Codec<V> {
-    val json = this as? JsonCodec ?: JsonCodec(Unit.serializer(), Codec.defaultJson, isExact = false)
-    return json.of(type)
+    val json = plainJson ?: JsonCodec(Unit.serializer(), Codec.defaultJson, isExact = false)
+    return json.of<V>(type).through(this)
 }

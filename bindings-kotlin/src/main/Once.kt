@@ -14,7 +14,8 @@ import kotlin.time.Duration
 
 /**
  * Calls [run] and stores its result as a checkpoint, in JSON. Each later run of the task gets the stored result, and
- * does not call it. The first run gets the stored result too. [R] may be `Unit` or nullable.
+ * does not call it. The first run gets the stored result too. [R] may be `Unit` or nullable. If the pool has a codec of
+ * your own, the result goes through that. One that it cannot take is stored as plain JSON, with a warning.
  *
  * If the handler fails with an error of [run], the next attempt calls [run] again. If it goes on, later runs get a copy
  * of the error, with its class, its message and its simple fields.
@@ -194,5 +195,5 @@ private class OnceCall<R : Any>(
 
     /** A codec of the program has to read what is stored, so only JSON's `Unit` is left out. */
     private fun encode(result: R?): ByteArray =
-        if (result == null || (result == Unit && codec is JsonCodec)) ByteArray(0) else codec.writeResult(result)
+        if (result == null || (result == Unit && codec.plainJson != null)) ByteArray(0) else codec.writeResult(result)
 }

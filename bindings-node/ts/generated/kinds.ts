@@ -42,6 +42,11 @@ export class TaskKind<P, R = void> {
     return withCodecs(job, this.#codecs).results() as Promise<(R | undefined)[]>;
   }
 
+  /** Does `pool.schedule` for this kind. */
+  schedule(pool: Pool<unknown>, name: string, payload: P, options?: Options.ScheduleOptions): Promise<void> {
+    return withCodecs(pool, this.#codecs).schedule(name, this.name, payload, options);
+  }
+
   /** Does `job.call` for this kind. */
   call(job: Job<unknown>, name: string, payload: P, options?: Options.ChildOptions): Promise<R> {
     return withCodecs(job, this.#codecs).call(name, this.name, payload, options) as Promise<R>;

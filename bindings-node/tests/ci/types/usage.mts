@@ -21,6 +21,7 @@ import {
   type Reader,
   type Scope,
   type SetOptions,
+  SignalKind,
   type Sink,
   type SinkItem,
   type SinkOptions,
@@ -262,6 +263,23 @@ async function rings(): Promise<void> {
   }
 }
 
+async function signalsAndSchedules(): Promise<void> {
+  await using client = await open("memory://");
+  const pool = await client.pool("orders", { codec: json() });
+  const order = new TaskKind<{ id: number }>("order");
+  const approval = new SignalKind<{ by: string }>("approval");
+  order.handler(async (_, job) => {
+    const approved = await approval.wait(job, { timeoutMs: 1 });
+    is<typeof approved, { by: string } | undefined>(true);
+  });
+  await approval.send(await order.enqueue(pool, { id: 7 }), { by: "ann" });
+  // @ts-expect-error: the value has another type
+  await approval.send(await order.enqueue(pool, { id: 8 }), true);
+  await order.schedule(pool, "daily", { id: 7 }, { cron: "0 0 * * *" });
+  // @ts-expect-error: the payload has another type
+  await order.schedule(pool, "daily", 7, { cron: "0 0 * * *" });
+}
+
 async function errors(): Promise<void> {
   try {
     await open("memry://");
@@ -281,6 +299,7 @@ await counters();
 await events();
 await streams();
 await tasks();
+await signalsAndSchedules();
 await rings();
 await errors();
 console.log("used");
