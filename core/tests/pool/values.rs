@@ -132,3 +132,14 @@ async fn a_wait_may_be_endless() {
     })
     .await;
 }
+
+/// The calls of Rust carry bytes, so only the codec could change a value.
+#[test]
+fn the_awkward_values_of_all_languages_pass_through_the_codec() -> Result<()> {
+    let table: serde_json::Value = Json::decode(include_bytes!("../../../tests/vectors/values.json"))?;
+    let arrived: serde_json::Value = Json::decode(&Json::encode(&table)?)?;
+    assert_eq!(arrived, table);
+    assert_eq!(arrived["whole_numbers"][3], u64::MAX);
+    assert_eq!(arrived["floats"][1], 0.1 + 0.2);
+    Ok(())
+}
