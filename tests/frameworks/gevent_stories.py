@@ -61,6 +61,7 @@ def handlers_are_greenlets() -> None:
         begun.append(job.id)
         while len(begun) < HANDLER_COUNT:
             gevent.sleep(0.01)
+        assert asyncio.run(asyncio.sleep(0.01, "slept")) == "slept"
         job.sleep("nap", 0.01)
         return job.once("number", lambda: job.payload, timeout=600)
 

@@ -23,7 +23,7 @@ STORIES = [
 ]
 PATCH = "from gevent import monkey; monkey.patch_all()\n"
 SERVICE = """
-import os, ponos, ponos.sync
+import asyncio, os, ponos, ponos.sync
 
 app = ponos.App(os.environ["URL"], "reports", lease=60)
 
@@ -33,6 +33,7 @@ async def double(number: int) -> int:
 
 @app.task(retries=0)
 def report(job: ponos.sync.Job, number: int) -> int:
+    asyncio.run(asyncio.sleep(0))
     return double.enqueue(double.call(job, "first", number)).result()
 
 app.open_sync().pool.info()  # before the fork, with --preload

@@ -114,7 +114,7 @@ def _trace_switches(hub: Any) -> None:
         # Only switches of gevent count. The greenlets of SQLAlchemy's async API have to see their loop.
         if target is hub:
             loop = asyncio._get_running_loop()
-            if loop is not None and loop in _confined_loops:
+            if loop is not None:  # also that of `asyncio.run` in a handler, which ours would replace
                 task = asyncio.current_task(loop)
                 paused[origin] = loop, task
                 if task is not None:  # from Python 3.14 on, it is kept by thread too

@@ -1,5 +1,6 @@
 import asyncio
 import signal
+import sys
 
 import ponos
 
@@ -12,7 +13,8 @@ async def export(job: ponos.Job[str]) -> None:
 
 async def main() -> None:
     stop = asyncio.Event()
-    asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stop.set)
+    if sys.platform != "win32":  # there, Ctrl-C ends the block
+        asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stop.set)
     async with ponos.open("memory://") as client:
         pool = await client.pool("exports", codec=ponos.text)
         async with pool.work({"export": export}, grace=25.0):  # the end of this block drains the worker

@@ -1,6 +1,7 @@
 """The habits of Windows. These tests need only the wheel and pytest, and run under Wine or on Windows itself."""
 
 import asyncio
+import os
 import shutil
 import sqlite3
 import subprocess
@@ -70,6 +71,14 @@ def test_each_spelling_of_a_path_is_one_file_whose_folder_can_be_deleted(tmp_pat
         with ponos.sync.open(f"sqlite://{path}") as client:
             assert client.map("counts").incr("n").value == number
     shutil.rmtree(file.parent)
+
+
+def test_a_long_path_opens_with_and_without_its_prefix(tmp_path):
+    folder = tmp_path / ("a" * 150) / ("b" * 150)
+    os.makedirs(rf"\\?\{folder}")
+    for number, path in enumerate([folder, rf"\\?\{folder}"], 1):
+        with ponos.sync.open(rf"sqlite://{path}\app.db?timeout=60s") as client:
+            assert client.map("counts").incr("n").value == number
 
 
 def test_a_transaction_of_another_library_keeps_its_lock(tmp_path):

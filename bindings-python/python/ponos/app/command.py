@@ -134,6 +134,7 @@ def run(app: App[Any], metrics: str | None) -> None:
         after(EXIT_TIME, leave_behind, loop, int(failed))
         for task in (tasks := asyncio.all_tasks(loop)):
             task.cancel()
+        asyncio.set_event_loop(loop)  # under gevent, `asyncio.run` in a handler has unset it
         loop.run_until_complete(asyncio.gather(*tasks, loop.shutdown_asyncgens(), return_exceptions=True))
         loop.close()
 

@@ -7,6 +7,9 @@ use super::{COMMON, OpenOptions, Parameters, shown};
 
 const PARAMETERS: &[&str] = &["sync", "create"];
 
+/// Begins a long path on Windows. Its question mark begins no query.
+const VERBATIM_PREFIX: &str = r"\\?\";
+
 /// A file, and how to use it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SqliteUrl {
@@ -24,7 +27,9 @@ pub struct SqliteUrl {
 pub(super) fn split(text: &str) -> Option<(&str, &str)> {
     let (scheme, rest) = text.split_once(':')?;
     let is_sqlite = ["sqlite", "sqlite3"].iter().any(|known| scheme.eq_ignore_ascii_case(known));
-    is_sqlite.then(|| rest.split_once('?').unwrap_or((rest, "")))
+    let has_verbatim_prefix = rest.trim_start_matches('/').starts_with(VERBATIM_PREFIX);
+    let mark = rest.match_indices('?').nth(usize::from(has_verbatim_prefix));
+    is_sqlite.then(|| mark.map_or((rest, ""), |(at, _)| (&rest[..at], &rest[at + 1..])))
 }
 
 /// Reads the parts of such a URL. `url` has only its parameters.
@@ -113,6 +118,7 @@ mod tests {
             ("SQLite3:ponos.db", "ponos.db", false),
             ("sqlite://./My Data/a#1@b.db?timeout=1s", "./My Data/a#1@b.db", false),
             ("sqlite://a%20b%3F/100%.db", "a b?/100%.db", false),
+            (r"sqlite://\\?\C:\a.db?sync=full", r"\\?\C:\a.db", false),
             ("sqlite://~/ponos.db", "~/ponos.db", false),
             ("sqlite:///./ponos.db", "./ponos.db", false),
             ("sqlite:///~/ponos.db", "~/ponos.db", false),

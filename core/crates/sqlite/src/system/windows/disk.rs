@@ -1,6 +1,7 @@
 //! Facts about files, their disks and the machine.
 #![allow(unsafe_code, reason = "the standard library lacks these calls")]
 
+use std::ffi::OsString;
 use std::fs::{File, OpenOptions};
 use std::io;
 use std::os::windows::ffi::OsStrExt;
@@ -15,7 +16,9 @@ use windows_sys::Win32::Storage::FileSystem::{
 use windows_sys::Win32::System::SystemInformation::GetTickCount64;
 use windows_sys::Win32::System::WindowsProgramming::DRIVE_REMOTE;
 
-/// A longer path keeps the prefix that lifts the limit of 260 characters. The rest is for the name of a file and its suffix.
+/// Lifts the limit of 260 characters.
+const VERBATIM_PREFIX: &str = r"\\?\";
+/// A longer path keeps that prefix. The rest is for the name of a file and its suffix.
 const LONGEST_PLAIN_PATH_BYTES: usize = 128;
 
 /// Two boots are at least this far apart.
@@ -87,11 +90,20 @@ pub(crate) fn path_of_url(written: &str) -> &Path {
     if prefix_of(bare).is_some() { bare } else { Path::new(written) }
 }
 
+fn verbatim(absolute: &Path) -> PathBuf {
+    let is_plain = matches!(prefix_of(absolute), Some(Prefix::Disk(_)));
+    let mut name = OsString::from(if is_plain { VERBATIM_PREFIX } else { "" });
+    name.push(absolute);
+    name.into()
+}
+
 /// The path without links, as users write it.
 pub(crate) fn real_path(path: &Path) -> io::Result<PathBuf> {
-    let real = path.canonicalize()?;
+    path.metadata()?;
+    // Some drivers, such as those of RAM disks, cannot say the final name of a file.
+    let real = path.canonicalize().unwrap_or_else(|_| verbatim(path));
     let is_on_drive = matches!(prefix_of(&real), Some(Prefix::VerbatimDisk(_)));
-    let plain = real.to_str().and_then(|text| text.strip_prefix(r"\\?\"));
+    let plain = real.to_str().and_then(|text| text.strip_prefix(VERBATIM_PREFIX));
     Ok(plain
         .filter(|plain| is_on_drive && plain.len() <= LONGEST_PLAIN_PATH_BYTES)
         .map(PathBuf::from)
