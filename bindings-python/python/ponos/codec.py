@@ -83,6 +83,15 @@ class Checked(Generic[V]):
         """As `decode`, for what a handler has returned."""
         return self.decode(data)
 
+    def read_command_result(self, result: Any, /) -> Any:
+        """Decodes a result of `Store.execute`. A handler that returns `None` sends no bytes, which few codecs can read."""
+        try:
+            return result.decoded()
+        except InvalidError:
+            if result.encoded():
+                raise
+            return None
+
 
 class _Raw(Checked[bytes]):
     """Values are bytes. The default; its name is `bytes`."""

@@ -4120,7 +4120,7 @@ class Store(Held[V]):
         Cost: a round trip, none if this peer keeps the key.
         """
         return [
-            each.decoded()
+            self._codec.read_command_result(each)
             for each in do(
                 self._ask,
                 "store.execute",

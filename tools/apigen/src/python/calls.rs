@@ -276,6 +276,9 @@ fn body(
         true => read
             .replace("found.decoded()", "self._codec.decode_result(found.encoded())")
             .replace("each.decoded()", "self._codec.decode_result(each.encoded())"),
+        false if operation.id == "store.execute" => {
+            read.replace("each.decoded()", "self._codec.read_command_result(each)")
+        }
         false => read,
     };
     if operation.id == LENDS {
