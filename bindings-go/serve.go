@@ -112,7 +112,7 @@ func (h *handling) call(ctx context.Context, number uint64, given fmt.Stringer, 
 		job, isJob := given.(interface{ passesCancelOn(error) bool })
 		isCanceled := ctx.Err() != nil || isJob && job.passesCancelOn(err)
 		if !isCanceled {
-			slog.Default().Error("ponos: a handler failed", "given", given.String(), "error", err)
+			slog.Default().ErrorContext(ctx, "ponos: a handler failed", "given", given.String(), "error", err)
 		}
 	}()
 	if ctx.Err() != nil { // it was stopped before it began
