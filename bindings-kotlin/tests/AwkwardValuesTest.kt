@@ -3,6 +3,8 @@
 package tests
 
 import kotlinx.coroutines.CompletableDeferred
+import kotlinx.coroutines.async
+import kotlinx.coroutines.coroutineScope
 import kotlinx.serialization.Serializable
 import kotlinx.serialization.json.JsonElement
 import kotlinx.serialization.json.JsonNull
@@ -15,6 +17,7 @@ import ponos.*
 import java.io.File
 import java.io.IOException
 import java.util.Base64
+import java.util.UUID
 import java.util.concurrent.ConcurrentHashMap
 import kotlin.test.*
 import kotlin.time.Duration.Companion.hours
@@ -35,11 +38,16 @@ private fun <T : Any> envelope(inner: Codec<T>): Codec<T> {
     )
 }
 
+/** Its timeout is longer than the limit of a story, so it ends no call. */
+private fun inMemory(run: suspend (Client) -> Unit) = story("memory://${UUID.randomUUID()}?timeout=10m") { run(it) }
+
 @Tag("pool")
 class AwkwardValuesTest {
     private val json = Codec.json<JsonElement>()
     private val table =
         json.decode(File(System.getenv("PONOS_ROOT"), "tests/vectors/values.json").readBytes()).jsonObject
+    private val codecs = listOf(json, cipher("json", json), envelope(json))
+    private val other: JsonElement = JsonPrimitive("other")
     private val card = SecretCard("a secret holder", 1970670598291982290)
 
     private suspend fun passThrough(pool: Pool<JsonElement>, value: JsonElement) {
@@ -57,6 +65,9 @@ class AwkwardValuesTest {
                 note("recall", job.recall("cursor"))
                 note("signal", job.wait<JsonElement>("signal"))
                 note("call", job.call("child", echo, value))
+                job.start("started", "echo", value)
+                note("join", job.join("started"))
+                note("job.enqueue", pool.task(job.enqueue("unserved", value)).payload())
                 repeat(3) { note("message $it", job.nextMessage<JsonElement>("box")) }
                 job.answerTo<JsonElement>("box", value)
                 job.payload
@@ -64,13 +75,13 @@ class AwkwardValuesTest {
             on("resident") { job ->
                 note("dispatch", job.payload)
                 while (job.receive()) {
-                    job.keep(job.message)
-                    job.answer(assertNotNull(job.kept))
+                    if (job.asks) job.answer(job.message) else job.keep(job.message)
+                    note("kept", job.kept)
                 }
                 null
             }
             on("again") { job ->
-                if (job.payload == JsonPrimitive("other")) job.again(value)
+                if (job.payload == other) job.again(value)
                 job.payload
             }
             on("open") { job ->
@@ -92,17 +103,26 @@ class AwkwardValuesTest {
         note("trigger", pool.trigger("yearly").result())
 
         pool.dispatch("resident", "key", value)
+        pool.notify("key", value)
         note("resident", pool.ask("key", value, 1.hours))
 
+        val followed = pool.enqueueBatch("echo", listOf(value), "echo", value)
+        for (each in listOf(followed, pool.enqueueBatchWith("echo", listOf(value), "echo", value))) {
+            assertEquals(value, pool.task(each.tasks.single()).result())
+            assertEquals(value, pool.task(assertNotNull(each.last)).result())
+        }
+
+        pool.reconcile("alike", listOf("all"), value)
+        note("reconcile all", pool.resident("all").payload())
         pool.reconcileEach("idle", mapOf("each" to value))
         note("reconcile", pool.resident("each").payload())
-        note("again", pool.enqueue("again", JsonPrimitive("other")).result())
+        note("again", pool.enqueue("again", other).result())
 
         val leftOpen = pool.enqueue("open", value)
         pool.complete(token.await(), value)
         note("complete", leftOpen.result())
 
-        val cancelled = pool.enqueue("unserved", JsonPrimitive("other"))
+        val cancelled = pool.enqueue("unserved", other)
         cancelled.cancel()
         cancelled.resumeWith(value)
         note("resume", cancelled.payload())
@@ -110,32 +130,158 @@ class AwkwardValuesTest {
         arrived.forEach { (call, found) -> assertEquals(value, found, call) }
     }
 
-    @Test
-    fun `awkward values pass through a pool`() {
-        for (codec in listOf(json, cipher("json", json), envelope(json))) {
-            story { client -> for ((name, value) in table) passThrough(client.pool(name, codec), value) }
-        }
+    private fun forEachValue(run: suspend (Client, Codec<JsonElement>, JsonElement) -> Unit) {
+        for (codec in codecs) for (value in table.values) inMemory { run(it, codec, value) }
     }
 
     @Test
-    fun `awkward values pass through maps, streams and rings`() = story { client ->
-        Ponos.joinRing("ring://127.0.0.1:0?timeout=60s").use { ring ->
-            val map = client.map("m", json)
-            val store = ring.store("s", json)
-            val stream = client.stream("s", json)
-            stream.serve("echo") { stream.reply(it, it.value) }
-            for ((name, value) in table) {
-                map.set(name, value)
-                store.set(name, value)
-                val arrived = listOf(map[name], store.get(name), stream.request("t", value, 1.hours))
-                assertEquals(listOf(value, value, value), arrived)
+    fun `awkward values pass through a pool`() = forEachValue { client, codec, value ->
+        passThrough(client.pool("p", codec), value)
+    }
+
+    @Test
+    fun `awkward values pass through a map`() = forEachValue { client, codec, value ->
+        val map = client.map("m", codec)
+        val changes = map.watch()
+        changes.next() // says that the watcher is in sync
+        map.set("k", value)
+        assertEquals(List(3) { value }, listOf(map["k"], map.getLatest("k")?.value, changes.next()?.value))
+
+        // A condition that is dropped would hold for the other value too.
+        val new = JsonPrimitive("new")
+        val writes = listOf<suspend () -> Boolean>(
+            { map.set("k", new, ifValue = value).changed },
+            { map.trySet("k", new, ifValue = value).changed },
+            { map.delete("k", ifValue = value).changed },
+            { map.tryDelete("k", ifValue = value).changed },
+            { map.clearIf("k", ifValue = value).changed },
+            { map.txn { set("k", new, ifValue = value) }.changed },
+            { map.txn { delete("k", ifValue = value) }.changed },
+            {
+                map.txn {
+                    onlyIf("k", value = value)
+                    delete("k")
+                }.changed
+            },
+        )
+        for (write in writes) {
+            map.set("k", other)
+            runCatching { write() }.onFailure { assertIs<PonosException.Conflict>(it) }
+            assertEquals(other, map.trySet("k", value).previous)
+            assertTrue(write())
+        }
+
+        val items = listOf(value)
+        map.listAppend("list", items)
+        map.listAppendUnique("unique", items)
+        map.setAdd("set", items)
+        map.txn {
+            listAppend("txn list", items)
+            listAppendUnique("txn unique", items)
+            setAdd("txn set", items)
+        }
+        for (key in listOf("list", "unique", "set")) {
+            assertEquals(items to items, map.itemsOf(key) to map.itemsOf("txn $key"), key)
+        }
+        map.listRemove("list", items)
+        map.setRemove("set", items)
+        map.txn {
+            listRemove("txn list", items)
+            setRemove("txn set", items)
+        }
+        for (key in listOf("list", "set", "txn list", "txn set")) assertTrue(map.itemsOf(key).isNullOrEmpty(), key)
+    }
+
+    @Test
+    fun `awkward values pass through a stream and steps`() = forEachValue { client, codec, value ->
+        val values = client.map("m", codec, scope = "scope")
+        val stream = client.stream("s", codec, scope = "scope")
+        val pool = client.pool("p", codec, scope = "scope")
+        fun step(call: String) = Step {
+            map(values) { set(call, value) }
+            publish(stream, Message(call, value))
+        }
+        val reader = stream.reader()
+        val sink = stream.sink("g", ackWait = 1.hours)
+        pool.work {
+            on("finish") { job ->
+                job.onceWith("once", step("onceWith"))
+                job.doneWith(value, step("doneWith"))
+                null
+            }
+        }
+        coroutineScope {
+            val request = async { stream.request("request", value, 1.hours) }
+            val event = assertIs<Delivery<JsonElement>>(sink.next())
+            stream.reply(event, event.value)
+            assertEquals(value, request.await())
+            event.ackWith(step("ackWith"))
+        }
+        step("commit").commit()
+        assertEquals(value, pool.enqueue("finish", other, retries = 0).result())
+        stream.publish("publish", value)
+        stream.publishBatch(listOf(Message("publishBatch", value)))
+        val steps = listOf("ackWith", "commit", "onceWith", "doneWith")
+        for (call in listOf("request") + steps + listOf("publish", "publishBatch")) {
+            assertEquals(value, assertIs<StreamEvent<JsonElement>>(reader.next()).value, call)
+        }
+        for (call in steps) assertEquals(value, values.getLatest(call)?.value, call)
+    }
+
+    private suspend fun passThrough(ring: Ring, name: String, codec: Codec<JsonElement>, value: JsonElement) {
+        val store = ring.store(name, codec)
+        store.set("k", value)
+        assertEquals(value, store.get("k"))
+        store.setMany(listOf("many"), listOf(value))
+        assertEquals(value, store.getMany(listOf("many")).single().value)
+        store.set("k", other, ifValue = value)
+        assertFailsWith<PonosException.Conflict> { store.delete("k", ifValue = value) }
+
+        store.define {
+            on("keep") { command ->
+                command.keep(command.payload)
+                command.state
+            }
+        }
+        store.register { on("echo") { it.payload } }
+        assertEquals(value, store.apply("keep", "state", value))
+        assertEquals(value, store.get("state"))
+        assertEquals(listOf(value), store.execute("echo", "k", value))
+
+        val multistore = ring.multistore("multi-$name", codec)
+        multistore.set("set", value)
+        multistore.add("add", value)
+        assertEquals(listOf(value, value), multistore.get("set") + multistore.get("add"))
+        multistore.remove("add", value)
+        assertEquals(emptyList(), multistore.get("add"))
+
+        val channel = ring.channel(name, codec)
+        channel.announce("a", value)
+        val announcement = channel.announcements().single()
+        assertEquals(value, announcement.value)
+        channel.send(announcement.peer, value)
+        val messages = mutableListOf<ChannelEvent.Message<JsonElement>>()
+        while (messages.isEmpty()) messages += channel.receive().filterIsInstance<ChannelEvent.Message<JsonElement>>()
+        assertEquals(value, messages.single().payload)
+
+        val topics = ring.pubsub(name, codec)
+        val subscription = topics.subscribe("t")
+        topics.publish("t", value)
+        assertEquals(value, assertIs<TopicEvent.Message<JsonElement>>(subscription.next()).payload)
+    }
+
+    @Test
+    fun `awkward values pass through a ring`() = story {
+        Ponos.joinRing("ring://127.0.0.1:0?timeout=150s").use { ring ->
+            for ((number, codec) in codecs.withIndex()) {
+                for ((name, value) in table) passThrough(ring, "$name-$number", codec, value)
             }
         }
     }
 
     @Test
     fun `no value passes by the codec of its pool`(@TempDir folders: File) {
-        for ((number, codec) in listOf(json, cipher("json", json), envelope(json)).withIndex()) {
+        for ((number, codec) in codecs.withIndex()) {
             val folder = File(folders, "$number").apply { mkdir() }
             story("sqlite://$folder/p.db?timeout=10m") { client ->
                 passThrough(client.pool("p", codec), JsonPrimitive(card.holder))
@@ -144,8 +290,8 @@ class AwkwardValuesTest {
         }
     }
 
-    private fun <T : Any> inHandler(codec: Codec<T>, payload: T, run: suspend (PonosJob<T>) -> Unit) = story { client ->
-        val pool = client.pool("p", codec)
+    private fun <T : Any> inHandler(codec: Codec<T>, payload: T, run: suspend (PonosJob<T>) -> Unit) = inMemory {
+        val pool = it.pool("p", codec)
         pool.work {
             on("k") { job ->
                 run(job)

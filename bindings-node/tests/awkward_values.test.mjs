@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { exactJson, joinRing, json, open, SignalKind, TaskKind, typedJson } from "@ponos/ponos";
+import { exactJson, joinRing, json, open, SignalKind, Step, TaskKind, typedJson } from "@ponos/ponos";
 import { ROOT } from "./tree.mjs";
 
 const HANG_MS = 300_000;
@@ -27,8 +27,8 @@ async function opened(context) {
   return client;
 }
 
-/** Returns what has arrived, by call. */
-async function passThroughPool(pool, value) {
+async function passThroughPool(scope, codec, value) {
+  const pool = await scope.pool("p", { codec });
   const arrived = {};
   const echo = new TaskKind("echo");
   const signal = new SignalKind("signal");
@@ -45,6 +45,9 @@ async function passThroughPool(pool, value) {
       arrived.recall = job.recall("cursor");
       arrived.signal = await signal.wait(job);
       arrived.call = await echo.call(job, "child", value);
+      await job.start("started", "echo", value);
+      arrived.join = await job.join("started");
+      arrived.jobEnqueue = await pool.task(await job.enqueue("unserved", value)).payload();
       for (const call of ["enqueueAndNotify", "notify", "ask"]) arrived[call] = await job.nextMessage("box");
       job.answerTo("box", value);
       return job.payload;
@@ -52,8 +55,10 @@ async function passThroughPool(pool, value) {
     async resident(job) {
       arrived.dispatch = job.payload;
       for await (const message of job) {
-        job.keep(message);
-        job.answer(job.kept);
+        if (job.asks) {
+          arrived.kept = job.kept;
+          job.answer(message);
+        } else job.keep(message);
       }
     },
     again: (job) => (job.payload === "other" ? job.again(value) : job.payload),
@@ -73,8 +78,17 @@ async function passThroughPool(pool, value) {
   arrived.trigger = await (await pool.trigger("yearly")).result();
 
   await pool.dispatch("resident", "key", value);
+  await pool.notify("key", value);
   arrived.resident = await pool.ask("key", value, HANG_MS);
 
+  for (const call of ["enqueueBatch", "enqueueBatchWith"]) {
+    const batch = await pool[call]("echo", [value], "echo", value);
+    arrived[call] = await pool.task(batch.tasks[0]).result();
+    arrived[`then of ${call}`] = await pool.task(batch.last).result();
+  }
+
+  await pool.reconcile("alike", ["all"], value);
+  arrived.reconcileAll = await (await pool.resident("all")).payload();
   await pool.reconcileEach("idle", { each: value });
   arrived.reconcile = await (await pool.resident("each")).payload();
   arrived.again = await (await pool.enqueue("again", "other")).result();
@@ -91,30 +105,142 @@ async function passThroughPool(pool, value) {
   return arrived;
 }
 
-for (const [codecName, codec] of CODECS) {
-  test(`awkward values pass through a pool: ${codecName}`, LIMIT, async (context) => {
-    const client = await opened(context);
-    for (const [name, value] of TABLE) {
-      const arrived = await passThroughPool(await client.pool(name, { codec }), value);
-      for (const call in arrived) assert.deepEqual([name, call, arrived[call]], [name, call, value]);
-    }
-  });
+async function firstOf(kind, feed) {
+  for await (const event of feed) if (event.kind === kind) return event;
+}
 
-  test(`awkward values pass through maps, streams and rings: ${codecName}`, LIMIT, async (context) => {
-    const client = await opened(context);
-    const ring = await joinRing("ring://127.0.0.1:0?timeout=60s");
+async function passThroughMap(scope, codec, value) {
+  const map = await scope.map("m", { codec });
+  const changes = map.watch();
+  await map.set("k", value);
+  const arrived = { get: map.get("k"), watch: (await firstOf("set", changes)).value };
+  arrived.getLatest = (await map.getLatest("k")).value;
+
+  // A condition that is dropped would hold for the other value too.
+  const condition = { ifValue: value };
+  for (const write of [
+    () => map.set("k", "new", condition),
+    () => map.trySet("k", "new", condition),
+    () => map.delete("k", condition),
+    () => map.tryDelete("k", condition),
+    () => map.clearIf("k", condition),
+    () => map.txn().set("k", "new", condition).commit(),
+    () => map.txn().delete("k", condition).commit(),
+    () => map.txn().when("k", { value }).delete("k").commit(),
+  ]) {
+    await map.set("k", "other");
+    await write().catch((error) => assert.equal(error.kind, "conflict"));
+    assert.equal((await map.trySet("k", value)).previous, "other", String(write));
+    assert.ok((await write()).changed, String(write));
+  }
+
+  const removals = { listAppend: "listRemove", listAppendUnique: "listRemove", setAdd: "setRemove" };
+  for (const [add, remove] of Object.entries(removals)) {
+    await map[add](add, [value]);
+    [arrived[add]] = map.itemsOf(add);
+    await map.txn()[remove](add, [value]).commit();
+    assert.ok(!map.itemsOf(add)?.length);
+    await map.txn()[add](add, [value]).commit();
+    [arrived[`txn.${add}`]] = map.itemsOf(add);
+    await map[remove](add, [value]);
+    assert.ok(!map.itemsOf(add)?.length);
+  }
+  return arrived;
+}
+
+async function passThroughStreamAndSteps(scope, codec, value) {
+  const map = await scope.map("m", { codec });
+  const stream = await scope.stream("s", { codec });
+  const pool = await scope.pool("p", { codec });
+  const step = (topic) =>
+    new Step().map(map.txn().set(topic, value)).publish(stream, { topic, payload: value });
+  const reader = await stream.reader();
+  const sink = await stream.sink("g", { ackWaitMs: HANG_MS });
+  await pool.work({
+    async finish(job) {
+      await job.onceWith("once", step("onceWith"));
+      await job.doneWith(value, step("doneWith"));
+    },
+  });
+  const request = stream.request("request", value, { timeoutMs: HANG_MS });
+  const event = (await sink.next()).value;
+  await stream.reply(event, event.value);
+  const arrived = { reply: await request };
+  await stream.publish("publish", value);
+  await stream.publishBatch([{ topic: "publishBatch", payload: value }]);
+  await step("commit").commit();
+  await event.ackWith(step("ackWith"));
+  arrived.result = await (await pool.enqueue("finish", "other", { retries: 0 })).result();
+  const steps = ["commit", "ackWith", "onceWith", "doneWith"];
+  for (const call of ["request", "publish", "publishBatch", ...steps])
+    arrived[call] = (await reader.next()).value.value;
+  await map.sync();
+  for (const call of steps) arrived[`map of ${call}`] = map.get(call);
+  return arrived;
+}
+
+async function passThroughRing(ring, name, codec, value) {
+  const store = await ring.store(name, { codec });
+  await store.set("k", value);
+  const arrived = { get: await store.get("k") };
+  await store.setMany(["many"], [value]);
+  arrived.getMany = (await store.getMany(["many"]))[0].value;
+  await store.set("k", "other", { ifValue: value });
+  await assert.rejects(store.delete("k", { ifValue: value }), { kind: "conflict" });
+
+  await store.define({
+    keep(command) {
+      command.keep(command.payload);
+      return command.state;
+    },
+  });
+  await store.register({ echo: (call) => call.payload });
+  arrived.apply = await store.apply("keep", "state", value);
+  arrived.keep = (await store.entry("state")).value;
+  [arrived.execute] = await store.execute("echo", "k", value);
+
+  const multistore = await ring.multistore(`multi-${name}`, { codec });
+  for (const call of ["set", "add"]) {
+    await multistore[call](call, value);
+    [arrived[call]] = await multistore.get(call);
+  }
+  await multistore.remove("add", value);
+  assert.deepEqual(await multistore.get("add"), []);
+
+  const channel = await ring.channel(name, { codec });
+  await channel.announce("a", value);
+  const [announcement] = await channel.announcements();
+  arrived.announce = announcement.value;
+  await channel.send(announcement.peer, value);
+  while (!("send" in arrived))
+    for (const event of await channel.receive()) if (event.kind === "message") arrived.send = event.payload;
+
+  const topics = await ring.pubsub(name, { codec });
+  const subscription = await topics.subscribe("t");
+  await topics.publish("t", value);
+  arrived.publish = (await firstOf("message", subscription)).payload;
+  return arrived;
+}
+
+/** `passThrough` returns what has arrived, by call. */
+async function checkArrivals(passThrough) {
+  for (const [name, value] of TABLE) {
+    const arrived = await passThrough(name, value);
+    for (const call in arrived) assert.deepEqual([name, call, arrived[call]], [name, call, value]);
+  }
+}
+
+for (const [codecName, codec] of CODECS) {
+  for (const passThrough of [passThroughPool, passThroughMap, passThroughStreamAndSteps])
+    test(`awkward values ${passThrough.name}: ${codecName}`, LIMIT, async (context) => {
+      const client = await opened(context);
+      await checkArrivals((name, value) => passThrough(client.scope(name), codec, value));
+    });
+
+  test(`awkward values pass through a ring: ${codecName}`, LIMIT, async (context) => {
+    const ring = await joinRing("ring://127.0.0.1:0?timeout=150s");
     context.after(() => ring.close());
-    const map = await client.map("m", { codec });
-    const store = await ring.store("s", { codec });
-    const stream = await client.stream("s", { codec });
-    const reader = await stream.reader();
-    for (const [name, value] of TABLE) {
-      await map.set(name, value);
-      await store.set(name, value);
-      await stream.publish("t", value);
-      const arrived = [map.get(name), await store.get(name), (await reader.next()).value.value];
-      assert.deepEqual(arrived, [value, value, value]);
-    }
+    await checkArrivals((name, value) => passThroughRing(ring, name, codec, value));
   });
 }
 

@@ -11,7 +11,7 @@ import asyncio, contextvars, logging, sys, ponos
 
 user = contextvars.ContextVar("user", default=None)
 layer = contextvars.ContextVar("layer", default=None)
-app = ponos.App("memory://?timeout=60s&replay=always", "p", codec=ponos.json, processes=int(sys.argv[1]))
+app = ponos.App("memory://?timeout=10m&replay=always", "p", codec=ponos.json, processes=int(sys.argv[1]))
 
 class Own(Exception): pass
 
@@ -57,7 +57,7 @@ async def main():
             await asyncio.gather(task.result(), return_exceptions=True)
     for handler in (plain, awaited):
         stream = await opened.client.stream(handler.__name__, codec=ponos.json)
-        async with stream.serve("group", handler, max_deliver=1) as serving:
+        async with stream.serve("group", handler, max_deliver=1, ack_wait=600) as serving:
             await stream.publish("joined", "bob")
             while not serving.counts().failed:
                 await asyncio.sleep(0.01)

@@ -2,6 +2,7 @@
 
 import ponos
 import pytest
+from ponos_testing.waiting import HANG_SECONDS
 
 
 @pytest.fixture
@@ -57,4 +58,4 @@ def test_a_failed_child_names_the_call_that_the_program_has_made(app):
 
     pool = app.open_sync().pool
     with pool.work(app.handlers):
-        assert pool.enqueue("parent", None, retries=0).result() == "job.call"
+        assert pool.enqueue("parent", None, retries=0).result(timeout=HANG_SECONDS) == "job.call"
