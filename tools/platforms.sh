@@ -92,15 +92,15 @@ install_go() {
     get_go_module
 }
 
-# Makes a module of the README's program, with the proxy in this folder.
+# Makes a module of the README's program, with the proxy in this folder. Unoptimised, the libraries are too large for `go get`.
 get_go_module() {
-    export GOPROXY=file://$PWD/goproxy GONOSUMDB=github.com/ponos-dev GOMODCACHE=$PWD/_modules GOFLAGS="-modcacherw -buildvcs=false"
-    export CGO_ENABLED=1
-    export GODEBUG=goindex=0 # the index remembers the files of a module by its path, also over a new installation
+    export GOFLAGS=-buildvcs=false CGO_ENABLED=1
+    python3 -m zipfile --extract goproxy/github.com/*/ponos-go/@v/*.zip _modules
+    mv _modules/github.com/*/ponos-go@* _ponos
     with_url givenURL <"$root/docs/programs/first/main.go" >main.go
     echo 'package main; import "os"; var givenURL = os.Getenv("PONOS_URL")' >url.go
     go mod init user
-    go get github.com/ponos-dev/ponos-go
+    go mod edit -require github.com/ponos-dev/ponos-go@v0.0.0 -replace github.com/ponos-dev/ponos-go=./_ponos
 }
 
 # The programs in target/toolchains/emulator need the libraries beside them.
@@ -134,7 +134,6 @@ musl_python() {
     on_each_engine "$toolchains/python-musl/python" -E main.py
 }
 
-# Unoptimised, the libraries for glibc and for musl are too large for one module.
 musl_go() {
     enter linux-x64-musl go-with-glibc
     export CC=$root/tools/packaging/zig.sh PONOS_ZIG_TARGET=$zig_target
