@@ -18,10 +18,12 @@ type SignalKind[S any] struct {
 type (
 	anyTask interface {
 		anyCoded
+		// IsNew tells a task from a job.
 		IsNew() bool
 	}
 	anyJob interface {
 		anyCoded
+		// Attempt tells a job from a task.
 		Attempt() int
 	}
 )

@@ -11,7 +11,6 @@ import os
 import sys
 from collections.abc import Callable, Coroutine
 from contextlib import closing
-from functools import cache
 from typing import Any, TypeVar, cast
 from weakref import WeakKeyDictionary, WeakSet
 
@@ -72,6 +71,7 @@ def current_waiter() -> Waiter | None:
     return _waiter
 
 
+_traced_hubs = WeakSet[Any]()
 _confined_loops = WeakSet[asyncio.AbstractEventLoop]()
 
 
@@ -102,10 +102,12 @@ def run_in_own_loop(work: Coroutine[Any, Any, T]) -> T:
 
 def _confine(loop: asyncio.AbstractEventLoop) -> None:
     _confined_loops.add(loop)
-    _trace_switches(sys.modules["gevent"].get_hub())
+    hub = sys.modules["gevent"].get_hub()
+    if hub not in _traced_hubs:
+        _traced_hubs.add(hub)
+        _trace_switches(hub)
 
 
-@cache
 def _trace_switches(hub: Any) -> None:
     paused = WeakKeyDictionary[Any, tuple[asyncio.AbstractEventLoop, asyncio.Task[Any] | None]]()
 

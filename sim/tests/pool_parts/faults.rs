@@ -219,7 +219,9 @@ fn a_rolling_deploy_that_lowers_a_limit_runs_each_task_once_and_in_order() {
         }
         let mut started: Vec<_> = runs.matching(|_| true).into_iter().map(|run| run.id).collect();
         started.sort();
-        assert_eq!(started, ids.concat());
+        let mut added = ids.concat();
+        added.sort();
+        assert!(started == added, "a task is lost or doubled");
         assert!(runs.most_at_once(|run| run.kind == "few") <= 3);
         assert_eq!(runs.most_at_once(|run| run.kind == "few" && run.worker >= 3), 2);
         for key in (0..PART_COUNT).map(|part| Some(format!("key{part}"))) {
