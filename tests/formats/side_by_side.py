@@ -428,4 +428,4 @@ def test_the_events_of_an_inspecting_handle_of_0_3_0_reach_the_parts_once(server
         subprocess.run([python_of(V0_3_0), "-c", program, url], check=True)
         until(lambda: (info := streams[0].info()) and info.len >= 3)
         with streams[1].reader(from_="first") as events:
-            assert [next(events).payload for _ in range(3)] == [1, 2, 3]
+            assert [next(events).value for _ in range(3)] == [1, 2, 3]

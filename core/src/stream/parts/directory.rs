@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures_util::future::{TryFutureExt, try_join_all};
 use ponos_base::time;
-use ponos_engine::stream::{StreamEngine, StreamId, Tail};
+use ponos_engine::stream::{StreamEngine, StreamId};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_model::format;
@@ -45,18 +45,15 @@ impl DirectoryLink {
     }
 
     /// What is stored there. An ordinary stream counts as one part.
-    pub(super) async fn read(&self) -> Result<Option<Directory>> {
-        Ok(self.tail().await?.as_ref().map(directory_of))
-    }
-
     #[boxed]
-    pub(super) async fn tail(&self) -> Result<Option<Tail>> {
+    pub(super) async fn read(&self) -> Result<Option<Directory>> {
         let engine = &self.client.engine;
         let reading =
             async { engine.inspect_stream(self.id.clone(), Weak::<LocalStream>::new()).await?.tail().await };
         let tail =
             time::within(time::after(self.client.timeout), "reading the number of parts", reading).await?;
-        Ok(tail.filter(|tail| !tail.has_expired(engine.now())))
+        let tail = tail.filter(|tail| !tail.has_expired(engine.now()));
+        Ok(tail.map(|tail| Directory::decode(&tail.codec).unwrap_or_else(|| Directory::new(1, &tail.codec))))
     }
 
     /// Gives the directory time to answer, and then reads its copy. It waits for ever if there is none.
@@ -158,10 +155,6 @@ impl DirectoryLink {
         self.copy().remove().await.map_err(partly)?;
         Ok(existed.contains(&true))
     }
-}
-
-pub(super) fn directory_of(tail: &Tail) -> Directory {
-    Directory::decode(&tail.codec).unwrap_or_else(|| Directory::new(1, &tail.codec))
 }
 
 /// Creates a stream without events, unless it exists. The engine refuses that if it exists with another codec.

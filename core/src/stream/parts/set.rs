@@ -10,16 +10,15 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use parking_lot::Mutex;
 use ponos_base::time;
-use ponos_engine::stream::{StreamId, StreamSink, Tail};
+use ponos_engine::stream::{StreamId, StreamSink};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_model::parts::Part;
 use ponos_model::stream::directory::{Directory, EVENTS_PER_TURN};
-use ponos_model::stream::record::EventId;
 
 use super::DirectoryLink;
-use super::directory::directory_of;
 use super::lazy_link::LazyLink;
+use super::strays::StrayCursor;
 use crate::handle::{Handle, OpenObject};
 use crate::stream::local::LocalStream;
 use crate::stream::{Shared, Stream};
@@ -158,21 +157,21 @@ impl PartSet {
         part.confirmed_generation.load(Relaxed) != part.anchor.tracker.reading().generation
     }
 
-    /// Reads the directory, and writes it again if a part exists without it. Returns its tail, if that was read.
+    /// Reads the directory, and writes it again if a part exists without it.
     #[boxed]
-    pub(super) async fn verify(&self) -> Result<Option<Tail>> {
-        let (stored, tail) = tokio::select! {
+    pub(super) async fn verify(&self) -> Result<()> {
+        let stored = tokio::select! {
             biased;
-            tail = self.link.tail() => tail.map(|tail| (tail.as_ref().map(directory_of), tail))?,
-            copy = self.link.copy_after_silence() => (Some(copy), None),
+            stored = self.link.read() => stored?,
+            copy = self.link.copy_after_silence() => Some(copy),
         };
         let found = match stored {
             Some(found) => found,
             None if self.needs_directory().await => self.link.establish(&self.directory).await?,
-            None => return Ok(None),
+            None => return Ok(()),
         };
         self.learn(&found);
-        self.check_current().map(|()| tail)
+        self.check_current()
     }
 
     async fn needs_directory(&self) -> bool {
@@ -215,16 +214,15 @@ impl PartSet {
 
 #[boxed]
 async fn keep_checking(set: Weak<PartSet>) {
-    let mut last_stray = EventId::default();
+    let mut strays = StrayCursor::default();
     loop {
         time::sleep_awake(time::awake() + CHECK_INTERVAL).await;
         let Some(set) = set.upgrade().filter(|set| !set.link.client.gate.is_closed()) else { return };
         let parts = join_all(set.parts.iter().map(|part| set.look_after(part)));
         let directory = async {
-            let Some(tail) = set.verify().await? else { return Ok(()) };
-            let deadline = time::after(set.link.client.timeout);
-            time::within(deadline, "moving events into their parts", set.move_strays(tail, &mut last_stray))
-                .await
+            set.verify().await?;
+            let deadline = time::after(CHECK_INTERVAL);
+            time::within(deadline, "moving events into their parts", strays.move_into(&set)).await
         };
         if let (Err(error), _) = tokio::join!(directory, parts) {
             tracing::debug!(stream = set.link.id.name, %error, "the directory is checked again later");
