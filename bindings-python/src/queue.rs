@@ -150,7 +150,8 @@ fn begin<'py>(
         (_, Submitted::Ready(result)) => shown(py, result.map_err(raised)?, &of.codec),
         (call, Submitted::Pending(cancel)) => {
             let future = new_future()?.unbind();
-            let (codec, queue) = (of.codec.clone(), queue.clone().unbind());
+            let codec = of.codec.clone();
+            let queue = queue.clone().unbind();
             let pending = Py::new(py, Pending { future, queue, codec, call })?;
             calls.wait(call, cancel, pending.clone_ref(py));
             Ok(pending.into_bound(py).into_any())

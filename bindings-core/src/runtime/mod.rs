@@ -53,7 +53,7 @@ pub(crate) fn watch_forks() {
         return;
     }
     // SAFETY: the handler touches only two atomics.
-    #[allow(unsafe_code, reason = "there is no safe way to hear of a fork")]
+    #[allow(unsafe_code, reason = "pthread_atfork has no safe wrapper")]
     let is_registered = unsafe { after_fork(in_child) };
     if !is_registered {
         tracing::warn!("forks will not be noticed");

@@ -17,7 +17,7 @@ pub(crate) fn descriptor(stream: &LocalStream) -> i32 {
 ///
 /// # Safety
 /// The handler takes no lock and allocates nothing.
-#[allow(unsafe_code, reason = "there is no safe way to hear of a fork")]
+#[allow(unsafe_code, reason = "pthread_atfork has no safe wrapper")]
 pub(crate) unsafe fn after_fork(handler: extern "C" fn()) -> bool {
     // SAFETY: the caller promises that the handler can run in a child.
     unsafe { libc::pthread_atfork(None, None, Some(handler)) == 0 }
