@@ -95,7 +95,8 @@ huey() {
 parts=$(printf '%s\n' "$@" | grep -x 'maps\|streams\|pools\|queues\|durable\|sqlite\|postgres\|rings\|apps\|limiter\|pubsub\|sidecar\|calls\|jvm\|servers\|shards\|operator\|costs' || echo "maps streams pools queues durable sqlite postgres rings apps calls jvm servers shards operator costs")
 case " $* " in *" tables "*) parts= ;; esac
 if [[ $parts =~ streams|apps|pubsub ]]; then nats; fi
-if [[ $parts == *pools* ]]; then bullmq && python_queues; fi
+if [[ $parts == *pools* ]]; then bullmq; fi
+if [[ $parts =~ pools|costs ]]; then python_queues; fi
 if [[ $parts == *durable* ]]; then durable_peers; fi
 if [[ $parts == *sqlite* ]]; then huey; fi
 if [[ $parts == *calls* ]]; then clients; fi

@@ -1,4 +1,4 @@
-// One caller in Node: see README.md.
+// The callers in Node: see README.md.
 import { createInterface } from "node:readline";
 import { joinRing, open } from "@ponos/ponos";
 
@@ -15,8 +15,8 @@ async function opened(url, call) {
     const board = await client.map("bench");
     return (key) => board.set(key, VALUE);
   }
-  if (call === "publish") {
-    const stream = await client.stream("bench");
+  if (call === "publish" || call === "trim") {
+    const stream = await client.stream("bench", call === "trim" ? { maxLen: 1_000 } : {});
     return () => stream.publish("bench", VALUE);
   }
   const pool = await client.pool("bench");
@@ -24,12 +24,18 @@ async function opened(url, call) {
 }
 
 const call = await opened(process.argv[2], process.argv[3]);
-for await (const line of createInterface({ input: process.stdin })) {
-  const times = new Float64Array(Number(line));
-  for (let number = 0; number < times.length; number += 1) {
+const callers = Number(process.argv[4]);
+
+async function repeat(first, times) {
+  for (let number = first; number < times.length; number += callers) {
     const start = performance.now();
     await call(KEYS[number % KEYS.length]);
     times[number] = performance.now() - start;
   }
+}
+
+for await (const line of createInterface({ input: process.stdin })) {
+  const times = new Float64Array(Number(line));
+  await Promise.all(Array.from({ length: callers }, (_, first) => repeat(first, times)));
   console.log(times.sort()[times.length >> 1] * 1_000, 0);
 }

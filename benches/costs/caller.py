@@ -1,4 +1,4 @@
-"""One caller in Python: see README.md."""
+"""The callers in Python: see README.md."""
 
 import asyncio
 import sys
@@ -21,8 +21,8 @@ async def opened(url: str, call: str) -> Callable[[str], Awaitable[object]]:
     if call == "set":
         board = await client.map("bench")
         return lambda key: board.set(key, VALUE)
-    if call == "publish":
-        stream = await client.stream("bench")
+    if call in ("publish", "trim"):
+        stream = await client.stream("bench", max_len=1_000 if call == "trim" else None)
         return lambda _: stream.publish("bench", VALUE)
     pool = await client.pool("bench")
     return lambda _: pool.enqueue("bench", VALUE)
@@ -30,12 +30,17 @@ async def opened(url: str, call: str) -> Callable[[str], Awaitable[object]]:
 
 async def main() -> None:
     call = await opened(sys.argv[1], sys.argv[2])
-    while line := await asyncio.to_thread(sys.stdin.readline):
-        times = []
-        for number in range(int(line)):
+    callers = int(sys.argv[3])
+
+    async def repeat(first: int, times: list[float]) -> None:
+        for number in range(first, len(times), callers):
             start = time.perf_counter()
             await call(KEYS[number % len(KEYS)])
-            times.append(time.perf_counter() - start)
+            times[number] = time.perf_counter() - start
+
+    while line := await asyncio.to_thread(sys.stdin.readline):
+        times = [0.0] * int(line)
+        await asyncio.gather(*(repeat(first, times) for first in range(callers)))
         print(median(times) * 1e6, 0, flush=True)
 
 

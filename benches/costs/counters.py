@@ -8,6 +8,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+Costs = dict[str, float]
+
 
 def scheduled(pids: list[int]) -> tuple[float, int]:
     """The processor microseconds of all threads of these processes, and how often one of them got a processor."""

@@ -46,9 +46,9 @@ impl Row {
         self.theirs.map(|theirs| self.ours / theirs)
     }
 
-    fn is_reached(&self) -> bool {
+    fn is_reached(&self) -> Option<bool> {
         let figure = self.ratio().unwrap_or(self.ours);
-        if self.bar.at_least { figure >= self.bar.wanted } else { figure <= self.bar.wanted }
+        self.bar.wanted.map(|wanted| if self.bar.at_least { figure >= wanted } else { figure <= wanted })
     }
 
     fn json(&self) -> Value {
@@ -68,15 +68,17 @@ impl Row {
             _ => " µs",
         };
         let with_unit = |number: f64| format!("{}{unit}", thousands(number));
-        let (sign, mark) =
-            (if *at_least { '≥' } else { '≤' }, if self.is_reached() { "" } else { " (missed)" });
-        let (beside, ratio, wanted) = match (self.theirs, self.ratio()) {
-            (Some(theirs), Some(ratio)) => {
-                (format!("{} ({beside})", with_unit(theirs)), format!("{ratio:.2}"), format!("{wanted:.2}"))
-            }
-            _ => (String::new(), String::new(), with_unit(*wanted)),
+        let sign = if *at_least { '≥' } else { '≤' };
+        let mark = if self.is_reached() == Some(false) { " (missed)" } else { "" };
+        let beside =
+            self.theirs.map(|theirs| format!("{} ({beside})", with_unit(theirs))).unwrap_or_default();
+        let ratio = self.ratio().map(|ratio| format!("{ratio:.2}")).unwrap_or_default();
+        let goal = match wanted {
+            Some(wanted) if self.theirs.is_some() => format!("{sign} {wanted:.2}{mark}"),
+            Some(wanted) => format!("{sign} {}{mark}", with_unit(*wanted)),
+            None => String::new(),
         };
-        format!("| {what} | {} | {beside} | {ratio} | {sign} {wanted}{mark} |", with_unit(self.ours))
+        format!("| {what} | {} | {beside} | {ratio} | {goal} |", with_unit(self.ours))
     }
 }
 

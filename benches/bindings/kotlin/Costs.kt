@@ -1,8 +1,10 @@
-// One caller in Kotlin: see benches/costs/README.md.
+// The callers in Kotlin: see benches/costs/README.md.
 
 package bench.costs
 
 import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.joinAll
+import kotlinx.coroutines.launch
 import kotlinx.coroutines.runBlocking
 import ponos.Codec
 import ponos.Ponos
@@ -21,8 +23,8 @@ private suspend fun open(url: String, call: String): suspend (key: String) -> An
         val map = client.map("bench", Codec.text)
         return { key -> map.set(key, value) }
     }
-    if (call == "publish") {
-        val stream = client.stream("bench", Codec.text)
+    if (call == "publish" || call == "trim") {
+        val stream = client.stream("bench", Codec.text, maxLen = if (call == "trim") 1_000 else null)
         return { stream.publish("bench", value) }
     }
     val pool = client.pool("bench", Codec.text)
@@ -31,8 +33,16 @@ private suspend fun open(url: String, call: String): suspend (key: String) -> An
 
 fun main(args: Array<String>): Unit = runBlocking(Dispatchers.Default) {
     val call = open(args[0], args[1])
+    val callers = args[2].toInt()
     for (line in generateSequence(::readLine)) {
-        val nanos = List(line.toInt()) { number -> measureNanoTime { call(keys[number % keys.size]) } }
+        val nanos = LongArray(line.toInt())
+        List(callers) { first ->
+            launch {
+                for (number in first until nanos.size step callers) {
+                    nanos[number] = measureNanoTime { call(keys[number % keys.size]) }
+                }
+            }
+        }.joinAll()
         println("${nanos.sorted()[nanos.size / 2] / 1e3} 0")
     }
 }

@@ -1,4 +1,4 @@
-// One caller in Go: see ../README.md. It is built with ponos.go or with pulse.go.
+// The callers in Go: see ../README.md. It is built with ponos.go or with pulse.go.
 package main
 
 import (
@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 )
 
@@ -30,6 +31,7 @@ func heapAllocations() uint64 {
 
 func main() {
 	call := open(os.Args[1], os.Args[2])
+	callers := must(strconv.Atoi(os.Args[3]))
 	keys := make([]string, 1_000)
 	for number := range keys {
 		keys[number] = "key-" + strconv.Itoa(number)
@@ -37,11 +39,17 @@ func main() {
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		times := make([]time.Duration, must(strconv.Atoi(lines.Text())))
 		before := heapAllocations()
-		for number := range times {
-			start := time.Now()
-			call(keys[number%len(keys)])
-			times[number] = time.Since(start)
+		var all sync.WaitGroup
+		for caller := range callers {
+			all.Go(func() {
+				for number := caller; number < len(times); number += callers {
+					start := time.Now()
+					call(keys[number%len(keys)])
+					times[number] = time.Since(start)
+				}
+			})
 		}
+		all.Wait()
 		allocations := heapAllocations() - before
 		slices.Sort(times)
 		fmt.Println(times[len(times)/2].Seconds()*1e6, allocations)

@@ -20,6 +20,9 @@ func open(url, call string) func(key string) {
 	case "publish":
 		stream := must(client.Stream(ctx, "bench"))
 		return func(string) { must(stream.Publish(ctx, "bench", value)) }
+	case "trim":
+		stream := must(client.Stream(ctx, "bench", ponos.MaxLen(1_000)))
+		return func(string) { must(stream.Publish(ctx, "bench", value)) }
 	default:
 		pool := must(client.Pool(ctx, "bench"))
 		return func(string) { must(pool.Enqueue(ctx, "bench", value)) }

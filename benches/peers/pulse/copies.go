@@ -8,12 +8,10 @@ import (
 	"ponos-bench/measure"
 )
 
-// benchCopies measures the sets of 1 and 32 callers, how soon many copies show a set, and large events of 32 callers.
+// benchCopies measures the sets of 1 and 32 callers, how soon many copies show a set, the publishes of 32 callers, and local reads.
 func benchCopies(s *session) error {
-	err := errors.Join(setPoint(s, 1, 0), setPoint(s, 32, 0), copiesPoint(s, 8), copiesPoint(s, 32))
-	defer func(bytes int) { measure.PayloadBytes = bytes }(measure.PayloadBytes)
-	measure.PayloadBytes = 10_000
-	return errors.Join(err, publishPoint(s, 32, 0))
+	return errors.Join(setPoint(s, 1, 0), setPoint(s, 32, 0), copiesPoint(s, 8), copiesPoint(s, 32), publishPoint(s, 32, 0),
+		getPoints(s, fewKeys))
 }
 
 // copiesPoint sets a key as soon as all copies, each with a client of its own, have shown the set before.

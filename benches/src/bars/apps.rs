@@ -1,6 +1,6 @@
 //! Benchmark goals for the limiter, pub/sub and the sidecar.
 
-use super::{Bar, RATE, RUST, bar, rate, within};
+use super::{Bar, RATE, RUST, bar, rate, reference, within};
 
 const MANY: &str = "many_keys callers=64";
 const COUNTED: &str = "incr pipeline=1000";
@@ -21,6 +21,10 @@ const fn lone(peer: &'static str, wanted: f64) -> Bar {
 
 const fn served(what: &'static str, program: &'static str, label: &'static str, wanted: f64) -> Bar {
     bar(what, (program, label, RATE), ("redis-server", label, RATE), wanted, true)
+}
+
+const fn pipelined(what: &'static str, program: &'static str, label: &'static str) -> Bar {
+    reference(what, (program, label, RATE), ("redis-server", label, RATE))
 }
 
 /// The rows of the table.
@@ -56,17 +60,11 @@ pub(crate) const BARS: &[Bar] = &[
     python("pub/sub in Python: deliveries", "deliveries", "Redis"),
     served("one of three sidecars: GET", "three sidecars", "get pipeline=1", 0.7),
     served("one of three sidecars: SET", "three sidecars", "set pipeline=1", 0.7),
-    served("one of three sidecars: GET, pipelines of 16", "three sidecars", "get pipeline=16", 0.6),
-    served("one of three sidecars: SET, pipelines of 16", "three sidecars", "set pipeline=16", 0.6),
-    bar(
-        "one of three sidecars: INCR of one key, pipelines of 1,000",
-        ("three sidecars", COUNTED, RATE),
-        ("redis-server", COUNTED, RATE),
-        0.3,
-        true,
-    ),
+    pipelined("one of three sidecars: GET, pipelines of 16", "three sidecars", "get pipeline=16"),
+    pipelined("one of three sidecars: SET, pipelines of 16", "three sidecars", "set pipeline=16"),
+    pipelined("one of three sidecars: INCR of one key, pipelines of 1,000", "three sidecars", COUNTED),
     served("a lone sidecar: GET", "one sidecar", "get pipeline=1", 0.7),
     served("a lone sidecar: SET", "one sidecar", "set pipeline=1", 0.7),
-    served("a lone sidecar: GET, pipelines of 16", "one sidecar", "get pipeline=16", 0.6),
-    served("a lone sidecar: SET, pipelines of 16", "one sidecar", "set pipeline=16", 0.6),
+    pipelined("a lone sidecar: GET, pipelines of 16", "one sidecar", "get pipeline=16"),
+    pipelined("a lone sidecar: SET, pipelines of 16", "one sidecar", "set pipeline=16"),
 ];

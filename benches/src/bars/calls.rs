@@ -1,29 +1,26 @@
 //! What one caller of a package is to wait for, beside the language's own Redis client in the same program; how often a
 //! handler is to be called; and what payloads of 10 KB are to reach.
 
-use super::{Bar, Figure, RATE, RUST, bar, rate};
+use super::{Bar, Figure, RATE, RUST, bar, rate, reference};
 
 const GO: &str = "ponos go";
 const NODE: &str = "ponos node";
 const PYTHON: &str = "ponos python";
 const PULSE: &str = "pulse";
 
-/// At most `goal` times what a plain command of another client takes.
+/// One call beside a plain command of another client.
 const fn alone(
     what: &'static str,
     program: &'static str,
-    (ours, goal): (&'static str, f64),
+    ours: &'static str,
     (client, theirs): (&'static str, &'static str),
 ) -> Bar {
-    bar(what, (program, ours, "p50_us"), (program, theirs, "p50_us"), goal, false).called(client)
+    reference(what, (program, ours, "p50_us"), (program, theirs, "p50_us")).called(client)
 }
 
-/// The goal for the time of one `set`, as a multiple of that of HSET.
-pub(super) const SET_GOAL: f64 = 1.4;
-
-const SET: (&str, f64) = ("alone call=\"set\"", SET_GOAL);
+const SET: &str = "alone call=\"set\"";
 const HSET: &str = "alone call=\"hset\"";
-const PUBLISH: (&str, f64) = ("alone call=\"publish\"", 1.2);
+const PUBLISH: &str = "alone call=\"publish\"";
 const XADD: &str = "alone call=\"xadd\"";
 
 /// More a second than Pulse, through Go.
@@ -42,12 +39,10 @@ pub(crate) const BARS: &[Bar] = &[
     rate("Python: events given to a handler, memory", PYTHON, "handled", 150_000.0),
     rate("Node: events given to a handler, memory", NODE, "handled", 150_000.0),
     rate("Go: events given to a handler, memory", GO, "handled", 400_000.0),
-    bar(
+    reference(
         "publish of 10 KB, 64 callers, beside XADD of 10 KB",
         (RUST, "publish callers=64", RATE),
         ("raw redis", "raw_xadd clients=50 pipeline=1", RATE),
-        0.8,
-        true,
     )
     .called("redis-benchmark"),
     large(

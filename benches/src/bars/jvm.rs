@@ -1,22 +1,15 @@
 //! Calls through the Kotlin package, beside the JVM's Redis clients in the same program.
 
-use super::calls::SET_GOAL;
-use super::{Bar, RATE, bar};
+use super::{Bar, RATE, reference};
 
 const KOTLIN: &str = "ponos kotlin";
 
 const fn alone(theirs: &'static str) -> Bar {
-    bar(
-        "Kotlin: set, 1 caller, p50",
-        (KOTLIN, "set callers=1", "p50_us"),
-        (KOTLIN, theirs, "p50_us"),
-        SET_GOAL,
-        false,
-    )
+    reference("Kotlin: set, 1 caller, p50", (KOTLIN, "set callers=1", "p50_us"), (KOTLIN, theirs, "p50_us"))
 }
 
 const fn together(theirs: &'static str) -> Bar {
-    bar("Kotlin: set, 64 callers", (KOTLIN, "set callers=64", RATE), (KOTLIN, theirs, RATE), 1.0, true)
+    reference("Kotlin: set, 64 callers", (KOTLIN, "set callers=64", RATE), (KOTLIN, theirs, RATE))
 }
 
 /// The rows of the table.

@@ -29,7 +29,7 @@ pub(crate) struct Bar {
     /// What the table calls the other one.
     pub(crate) beside: &'static str,
     /// The figure or ratio to reach: at least, or at most where less is better.
-    pub(crate) wanted: f64,
+    pub(crate) wanted: Option<f64>,
     pub(crate) at_least: bool,
 }
 
@@ -66,7 +66,12 @@ impl Bar {
 }
 
 const fn bar(what: &'static str, ours: Figure, theirs: Figure, wanted: f64, at_least: bool) -> Bar {
-    Bar { what, ours, theirs: Some(theirs), beside: theirs.0, wanted, at_least }
+    Bar { what, ours, theirs: Some(theirs), beside: theirs.0, wanted: Some(wanted), at_least }
+}
+
+/// A row without a goal, beside something that does less.
+const fn reference(what: &'static str, ours: Figure, theirs: Figure) -> Bar {
+    Bar { what, ours, theirs: Some(theirs), beside: theirs.0, wanted: None, at_least: false }
 }
 
 /// A bar without a peer: at most so many nanoseconds.
@@ -76,10 +81,10 @@ const fn within(what: &'static str, program: &'static str, label: &'static str, 
 
 /// A bar without a peer: at most so much.
 const fn at_most(what: &'static str, ours: Figure, wanted: f64) -> Bar {
-    Bar { what, ours, theirs: None, beside: "", wanted, at_least: false }
+    Bar { what, ours, theirs: None, beside: "", wanted: Some(wanted), at_least: false }
 }
 
 /// A bar without a peer: at least so many a second.
 const fn rate(what: &'static str, program: &'static str, label: &'static str, wanted: f64) -> Bar {
-    Bar { what, ours: (program, label, RATE), theirs: None, beside: "", wanted, at_least: true }
+    Bar { what, ours: (program, label, RATE), theirs: None, beside: "", wanted: Some(wanted), at_least: true }
 }

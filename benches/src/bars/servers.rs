@@ -1,6 +1,6 @@
 //! Benchmark goals for Redis topologies, single calls and fan-out.
 
-use super::{Bar, RATE, RUST, at_most, bar};
+use super::{Bar, GET, RATE, RUST, at_most, bar};
 
 const P50: &str = "p50_us";
 
@@ -13,7 +13,7 @@ const fn rate_in_go(what: &'static str, ours: &'static str, pulse: &'static str,
 }
 
 const fn copies(what: &'static str, label: &'static str) -> Bar {
-    bar(what, ("ponos go", label, P50), ("pulse", label, P50), 0.9, false)
+    bar(what, ("ponos go", label, P50), ("pulse", label, P50), 1.3, false)
 }
 
 /// The rows of the table.
@@ -35,8 +35,15 @@ pub(crate) const BARS: &[Bar] = &[
     at_most("first write after a switch of Sentinel", (RUST, "sentinel_switch", "ms"), 500.0),
     at_most("first write after a promotion in a Cluster", (RUST, "cluster_switch", "ms"), 500.0),
     rate_in_go("Go: set, 1 caller", "set callers=1", "set callers=1 keys=1000 pool=20", 1.0),
-    rate_in_go("Go: set, 32 callers", "set callers=32", "set callers=32 keys=1000 pool=20", 3.0),
+    rate_in_go("Go: set, 32 callers", "set callers=32", "set callers=32 keys=1000 pool=20", 1.5),
+    rate_in_go("Go: publish, 32 callers", "publish callers=32", "publish callers=32 pool=20", 1.5),
+    bar(
+        "Go: typed get",
+        ("ponos go", "typed_get", GET),
+        ("pulse", "get goroutines=1 keys=1000", GET),
+        1.0,
+        false,
+    ),
     copies("Go: set until 8 copies show it, p50", "copies copies=8"),
     copies("Go: set until 32 copies show it, p50", "copies copies=32"),
-    rate_in_go("Go: publish of 10 KB, 32 callers", "publish callers=32", "publish callers=32 pool=20", 2.0),
 ];

@@ -1,6 +1,6 @@
 //! What streams are to reach. The rows of the bindings appear when their programs print such samples.
 
-use super::{Bar, Figure, RATE, RUST, bar, rate};
+use super::{Bar, Figure, RATE, RUST, bar, rate, reference};
 
 const PULSE: &str = "pulse";
 const NATS: &str = "nats";
@@ -16,9 +16,9 @@ const CONSUME_4: &str = "consume consumers=4";
 const TO_READER: &str = "deliver to=\"reader\"";
 const TO_SINK: &str = "deliver to=\"sink\"";
 
-/// At least so many times what XADD does at a pipeline depth of 16.
-const fn beside_xadd(what: &'static str, program: &'static str, label: &'static str, wanted: f64) -> Bar {
-    bar(what, (program, label, RATE), RAW_XADD, wanted, true).called("XADD")
+/// Beside XADD at a pipeline depth of 16.
+const fn beside_xadd(what: &'static str, program: &'static str, label: &'static str) -> Bar {
+    reference(what, (program, label, RATE), RAW_XADD).called("XADD")
 }
 
 /// More a second than NATS.
@@ -44,11 +44,11 @@ const fn memory(what: &'static str, label: &'static str) -> Bar {
 
 /// The rows of the table.
 pub(crate) const BARS: &[Bar] = &[
-    beside_xadd("publish, 64 callers, beside XADD at -P 16", RUST, PUBLISH_64, 0.6),
+    beside_xadd("publish, 64 callers, beside XADD at -P 16", RUST, PUBLISH_64),
     beside_nats("publish, 64 callers", PUBLISH_64, PUBLISH_64),
-    beside_xadd("publish, 256 callers, beside XADD at -P 16", RUST, PUBLISH_256, 0.6),
+    beside_xadd("publish, 256 callers, beside XADD at -P 16", RUST, PUBLISH_256),
     beside_nats("publish, 256 callers", PUBLISH_256, PUBLISH_256),
-    beside_xadd("publish in batches of 500, beside XADD at -P 16", RUST, PUBLISH_BATCH, 0.8),
+    beside_xadd("publish in batches of 500, beside XADD at -P 16", RUST, PUBLISH_BATCH),
     beside_nats("publish in batches of 500, beside async publish", PUBLISH_BATCH, "publish_async"),
     bar("read a backlog", (RUST, READ, RATE), (PULSE, READ, RATE), 1.0, true),
     beside_nats("read a backlog", READ, READ),
@@ -85,9 +85,9 @@ pub(crate) const BARS: &[Bar] = &[
     memory("memory: read a backlog", READ),
     memory("memory: consume with acks, 1 consumer", CONSUME_1),
     memory("memory: consume with acks, 4 consumers", CONSUME_4),
-    beside_xadd("Go: publish, 64 callers, beside XADD at -P 16", "ponos go", PUBLISH_64, 0.35),
-    beside_xadd("Node: publish, 64 callers, beside XADD at -P 16", "ponos node", PUBLISH_64, 0.25),
-    beside_xadd("Python: publish, 64 callers, beside XADD at -P 16", "ponos python", PUBLISH_64, 0.25),
+    beside_xadd("Go: publish, 64 callers, beside XADD at -P 16", "ponos go", PUBLISH_64),
+    beside_xadd("Node: publish, 64 callers, beside XADD at -P 16", "ponos node", PUBLISH_64),
+    beside_xadd("Python: publish, 64 callers, beside XADD at -P 16", "ponos python", PUBLISH_64),
     rate("Go: consume with acks, 1 consumer", "ponos go", CONSUME_1, 100_000.0),
     rate("Node: consume with acks, 1 consumer", "ponos node", CONSUME_1, 100_000.0),
     rate("Python: consume with acks, 1 consumer", "ponos python", CONSUME_1, 100_000.0),

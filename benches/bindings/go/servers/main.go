@@ -1,4 +1,4 @@
-// The sets of 1 and 32 callers, how soon many copies show a set, and large events of 32 callers: see peers/pulse/copies.go.
+// The sets of 1 and 32 callers, how soon many copies show a set, the publishes of 32 callers, and typed reads: see peers/pulse/copies.go.
 package main
 
 import (
@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"math/rand/v2"
 	"os"
 	"slices"
 	"sync"
@@ -79,9 +80,32 @@ func copies(client *ponos.Client, url string, count int) {
 	})
 }
 
-func large(client *ponos.Client) {
-	stream, payload := must(client.Stream(ctx, "large")), make([]byte, 10_000)
+func publishes(client *ponos.Client) {
+	stream := must(client.Stream(ctx, "events"))
+	payload := value(0)
 	repeat("publish", `"callers": 32`, 32, func(int) { must(stream.Publish(ctx, "bench", payload)) })
+}
+
+// typedGets reads unchanged keys as strings, which is what Pulse's Get returns.
+func typedGets(client *ponos.Client) {
+	const passes = 10_000
+	board := must(ponos.MapOf(ctx, client, "gets", ponos.Text()))
+	var keys []string
+	for _, number := range rand.Perm(1_000) {
+		key := fmt.Sprintf("key-%d", number)
+		must(board.Set(ctx, key, string(value(number))))
+		keys = append(keys, key)
+	}
+	start := time.Now()
+	for range passes {
+		for _, key := range keys {
+			if _, found, err := board.Get(key); !must(found, err) {
+				log.Fatal("a key is missing")
+			}
+		}
+	}
+	nanoseconds := float64(time.Since(start)) / float64(passes*len(keys))
+	fmt.Printf(`{"bench": "typed_get", "params": {}, "ns_per_op": %.1f}`+"\n", nanoseconds)
 }
 
 func main() {
@@ -92,5 +116,6 @@ func main() {
 	sets(client, 32)
 	copies(client, url, 8)
 	copies(client, url, 32)
-	large(client)
+	publishes(client)
+	typedGets(client)
 }
