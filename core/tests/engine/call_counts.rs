@@ -8,8 +8,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ponos::pool::{Handlers, Job};
 use ponos::ring::Ring;
-use ponos::{Ponos, Result};
+use ponos::{Error, Ponos, Result, StreamOptions};
 use ponos_test_support::{RedisServer, patient, until};
 use tokio::runtime::{Builder, Runtime};
 
@@ -77,13 +78,40 @@ fn a_publish_is_one_script_of_four_commands() -> Result<()> {
 }
 
 #[test]
+fn a_publish_at_the_retention_limit_only_adds_a_read_of_the_groups_and_a_trim() -> Result<()> {
+    let runtime = runtime();
+    let server = RedisServer::start();
+    let client = runtime.block_on(Ponos::open(&patient(&server.url())))?;
+    let stream = runtime.block_on(client.stream_with("s", StreamOptions::default().max_len(1)))?;
+    let publish = async || stream.publish("topic", VALUE).await;
+    assert_eq!(commands(&runtime, &server, &publish), "evalsha hget hgetall hset publish xadd xtrim");
+    Ok(())
+}
+
+#[test]
+fn a_task_of_an_idle_pool_is_three_scripts_however_many_workers_wait() -> Result<()> {
+    let runtime = runtime();
+    let server = RedisServer::start();
+    let client = runtime.block_on(Ponos::open(&patient(&server.url())))?;
+    let pool = runtime.block_on(client.pool("p"))?;
+    let handlers = || Handlers::new().on("kind", async |_: Job| Ok::<_, Error>(""));
+    let _workers = (0..4).map(|_| runtime.block_on(pool.work(handlers()))).collect::<Result<Vec<_>>>()?;
+    let run_task = async || pool.enqueue("kind", VALUE).await?.result().await;
+    let commands = commands(&runtime, &server, &run_task);
+    assert_eq!(commands.matches("evalsha").count(), 3, "{commands}");
+    // The scripts and their commands are 41. The wait for the result reads too, and so may a worker on standby.
+    assert!(commands.split(' ').count() <= 45, "{commands}");
+    Ok(())
+}
+
+#[test]
 fn an_enqueue_is_one_script_on_its_fast_path() -> Result<()> {
     let runtime = runtime();
     let server = RedisServer::start();
     let client = runtime.block_on(Ponos::open(&patient(&server.url())))?;
     let pool = runtime.block_on(client.pool("p"))?;
     let enqueue = async || pool.enqueue("kind", VALUE).await;
-    let wanted = "evalsha exists hget hget hmget hmget hmget hset hset zadd zrangebylex";
+    let wanted = "evalsha exists hget hmget hmget hset hset zadd zrangebylex";
     assert_eq!(commands(&runtime, &server, &enqueue), wanted);
     assert_at_most(allocations(&runtime, &enqueue), 32);
     Ok(())

@@ -58,7 +58,11 @@ if kind == 2 or kind == 3 or kind == 6 then
 local plan
 
 
-local sets, deletes, adds, removes, changes, ready = {}, {}, {}, {}, {}, {}
+
+local sets = { nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil }
+local adds = { nil, nil, nil, nil, nil, nil, nil, nil }
+local removes = { nil, nil, nil, nil }
+local deletes, changes, ready = {}, {}, {}
 
 
 local shapes = {}
@@ -122,9 +126,9 @@ local function read_adds()
   return ids, bodies, specs
 end
 
-local function exists(prefix, ids)
+local function has_alias(ids)
   local keys = {}
-  for at = 1, #ids do keys[at] = prefix .. ids[at] end
+  for at = 1, #ids do keys[at] = 'A' .. ids[at] end
   local values = call('HMGET', RECORDS, unpack(keys))
   for at = 1, #ids do
     if values[at] then return true end
@@ -132,9 +136,10 @@ local function exists(prefix, ids)
 end
 
 
-local function shape_for(spec, queues)
+local function shape_for(spec, queues, assignment)
   local _, _, tenant, _, routing = read('>I2c0c4I2c0c7B', spec)
-  local group = routing == 0 and (call('HGET', RECORDS, 'a' .. tenant) or 'default')
+  if assignment == nil then assignment = call('HGET', RECORDS, 'a' .. tenant) end
+  local group = routing == 0 and (assignment or 'default')
   local shape = group and new_shape(pack('>c0I2c0I4c0', '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000', #group, group, #spec, spec))
   if not shape then return end
   local class = pack('>I2c1c0BI2c0c4', #group + 1, 'g', group, 0, #shape.kind, shape.kind, shape.version)
@@ -152,18 +157,26 @@ end
 
 function plan()
   local ids, bodies, specs = read_adds()
-  if not ids or not load_header(unpack(call('HMGET', RECORDS, 'H', 'X', '#', '='))) then
-    return
+  if not ids or not ids[1] then return end
+  local _, _, first_tenant = read('>I2c0c4I2c0c7B', specs[1])
+  local heads = {}
+  for at = 1, #ids do heads[at] = 'j' .. ids[at] end
+  local stored = call('HMGET', RECORDS, 'H', 'X', '#', '=',
+    'a' .. first_tenant, unpack(heads))
+  if not load_header(unpack(stored, 1, 4)) or (header.has_aliases == 1 and has_alias(ids)) then return end
+  for at = 6, #stored do
+    if stored[at] then return end
   end
-  if exists('j', ids) or (header.has_aliases == 1 and exists('A', ids)) then return end
-  local by_spec, queues, replies = {}, {}, {}
+  local queues, replies = {}, {}
+  local by_spec = { [specs[1]] = shape_for(specs[1], queues, stored[5]) }
+  if not by_spec[specs[1]] then return end
   for at = 1, #ids do
     local id, body, spec = ids[at], bodies[at], specs[at]
     local shape = by_spec[spec] or shape_for(spec, queues)
     if not shape then return end
     local order, queue = stamp(), shape.queue
     local rank = order + (255 - shape.priority) * 30000000
-    set('j' .. id, pack('>BI8I8I8I8c8I8I4I4I4c0', 114, rank, order, floor(order / 1000), 0,
+    set(heads[at], pack('>BI8I8I8I8c8I8I4I4I4c0', 114, rank, order, floor(order / 1000), 0,
       '\000\000\000\000\000\000\000\000', 0, #body, 0, 0, shape.rest))
     set('b' .. id, body)
     insert(pack('>c0I8c0', shape.key, rank, id))
@@ -283,13 +296,17 @@ end
 
 
 local function served_queues(worker, group)
-  local entries, queues, keys =
-    stored_range(pack('>c1I2c1c0', 't', #group + 1, 'g', group),
-      '17'), {}, {}
-  if entries[17] or stored_range('t\000\009w' .. worker, '1')[1] then
-    return
+  local prefix = pack('>c1I2c1c0', 't', #group + 1, 'g', group)
+
+  local entries = stored_range('t', '2')
+  if not entries[1] then return entries end
+  if entries[2] or sub(entries[1], 1, #prefix) ~= prefix then
+    if stored_range('t\000\009w' .. worker, '1')[1] then return end
+    entries = stored_range(prefix, '17')
+    if entries[17] then return end
+    if not entries[1] then return entries end
   end
-  if not entries[1] then return queues end
+  local queues, keys = {}, {}
   local all, classes = {}, 0
   for at = 1, #entries do
     local entry = entries[at]
@@ -326,7 +343,8 @@ local function next_queue(queues, room)
   for at = 1, first and #queues or 0 do
     local queue = queues[at]
     if queue.size > 0 and queue.tenant == first.tenant then
-      queue.page = queue.page or stored_range(queue.key, min(room, 24 + 1))
+
+      queue.page = queue.page or stored_range(queue.key, queue.size == 1 and '1' or min(room, 24 + 1))
       local rank = read('>I8', queue.page[queue.taken + 1], #queue.key + 1)
       if not best or rank < lowest then best, lowest = queue, rank end
     end
@@ -370,6 +388,8 @@ local function plan_starts(ids, fences, worker)
   local out, keys, prefix, bytes = { '' }, {}, 'u' .. worker, 0
   if not ids[1] then return out end
   for at = 1, #ids do keys[at] = 'j' .. ids[at] end
+
+  if #ids == 1 then keys[2] = 'b' .. ids[1] end
   local heads = call('HMGET', RECORDS, unpack(keys))
   for at = 1, #ids do
     local id, head, fence = ids[at], heads[at], fences[at]
@@ -383,7 +403,7 @@ local function plan_starts(ids, fences, worker)
     insert(pack('>c0I8c0', prefix, fence, id))
     heads[at], keys[at], bytes, shape.claimed = head, 'b' .. id, bytes + size, shape.claimed + 1
   end
-  local bodies = call('HMGET', RECORDS, unpack(keys))
+  local bodies = #ids == 1 and { heads[2] } or call('HMGET', RECORDS, unpack(keys))
   for at = 1, #ids do
     local id, head, body = ids[at], heads[at], bodies[at] or ''
     out[2 * at], out[2 * at + 1] = pack('>I2c0I4c0I4', #id, id, #head, head, #body), body
@@ -425,7 +445,7 @@ end
   end
 --@pool/fast/apply.lua:4
 local function count_tasks()
-  local names, moves = {}, {}
+  local names, moves = { nil, nil, nil }, {}
   for _, shape in pairs(shapes) do
     for side = 1, shape.added + shape.claimed + shape.ended > 0 and 3 or 0 do
       local name = side == 1 and 'T' .. shape.kind or side == 2 and 'k' .. shape.kind
@@ -437,7 +457,8 @@ local function count_tasks()
       } or shape
     end
   end
-  local stored, kept, dropped = names[1] and call('HMGET', ACCOUNTS, unpack(names)), {}, {}
+  local stored = names[1] and call('HMGET', ACCOUNTS, unpack(names))
+  local kept, dropped = { nil, nil, nil, nil, nil, nil }, {}
   for at = 1, #names do
     local name, value = names[at], stored[at]
     local move = moves[name]
@@ -462,11 +483,10 @@ local function count_tasks()
 end
 
 
-local function idle_session(worker, kind, version)
-  local records = call('HMGET', RECORDS, 'K' .. worker .. kind, 'w' .. worker)
-  local _, lowest, highest = read('>I2c0I4I4', records[1] or '\000\000\000\000\000\000\000\000\000\000')
-  if not records[1] or version < lowest or highest < version then return end
-  local last, draining, suspects, group, idle = read('>I8BBI2c0I4c0', records[2])
+local function idle_session(served, session, version)
+  local _, lowest, highest = read('>I2c0I4I4', served or '\000\000\000\000\000\000\000\000\000\000')
+  if not served or version < lowest or highest < version then return end
+  local last, draining, suspects, group, idle = read('>I8BBI2c0I4c0', session)
   if idle ~= '' then return pack('>I8BBI2c0I4c0', last, draining, suspects, #group, group, 0, ''), idle end
 end
 
@@ -476,9 +496,13 @@ local function wake(class, notified)
   local prefix, found, from = pack('>c1I2c0', 'i', #lane - 1, sub(lane, 2)), 0, nil
   repeat
     local entries = stored_range(prefix, '2', from)
+    if not entries[1] then return end
+    local workers = { sub(entries[1], -8), sub(entries[#entries], -8) }
+    local records = call('HMGET', RECORDS, 'K' .. workers[1] .. kind, 'w' .. workers[1],
+      'K' .. workers[2] .. kind, 'w' .. workers[2])
     for at = 1, #entries do
-      local worker = sub(entries[at], -8)
-      local is_read, busy, idle = pcall(idle_session, worker, kind, version)
+      local worker = workers[at]
+      local is_read, busy, idle = pcall(idle_session, records[2 * at - 1], records[2 * at], version)
       if is_read and busy then
         found = found + 1
         if found == 1 then

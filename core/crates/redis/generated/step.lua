@@ -109,6 +109,8 @@ end
 end
 
 function kinds.stream(KEYS, ARGV)
+--@stream/publish.lua:10
+local needs_policy = false
 --@stream/begin.lua:16
 local info, log, marks = KEYS[1], KEYS[2], KEYS[6]
 
@@ -162,7 +164,14 @@ end
 --@stream/begin.lua:37
   if meta then refusal, policy_at = check_stream(meta, ARGV[2]) end
   if refusal then return redis.error_reply(refusal) end
-  local last_write = meta and struct.unpack('>I8', meta, 9) or 0
+  if policy_at and not needs_policy then
+    local length, size, age, when_behind, ttl, sliding, deadline = struct.unpack('>I8I8I8I8I8I8I8', head_end, policy_at)
+    if ttl + sliding + deadline == 0 then policy = { max_len = length, max_bytes = size, max_age = age, when_behind = when_behind } end
+  end
+
+  local has_only_limits = policy ~= nil
+  if not has_only_limits then
+    local last_write = meta and struct.unpack('>I8', meta, 9) or 0
 --@stream/expire.lua:2
 local function expire(tombstone_ms)
   local scope, name = string.match(info, '^(.*}):s:(.*):i$')
@@ -220,13 +229,16 @@ function policy.note_write(number, at)
   end
   head_end = string.sub(head_end, 1, policy_at - 1) .. record .. string.sub(head_end, policy_at + #record)
 end
+--@stream/begin.lua:49
+  end
 --@stream/limits.lua:2
 if policy.max_len > 0 then max_len = policy.max_len end
 if policy.max_bytes > 0 then max_bytes = policy.max_bytes end
 if policy.max_age > 0 then max_age = policy.max_age < 1125899906842624 and policy.max_age or 0 end
 if policy.when_behind > 0 then slack = policy.when_behind - 1 end
 expires_unsettled = policy.max_age > 0 and (policy.when_behind == 0 or slack == 0)
---@stream/begin.lua:43
+--@stream/begin.lua:51
+  if has_only_limits then policy = nil end
 end
 if meta then
   generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, latest =
@@ -282,12 +294,14 @@ end
 local lowest
 local function floor()
   if lowest ~= nil then return lowest end
-  lowest = false
-  local fields = redis.call('HGETALL', info)
-  for index = 1, #fields, 2 do
-    local settled = string.byte(fields[index]) ~= 1 and fields[index] ~= '' and tonumber(fields[index + 1])
-    if settled and (not lowest or settled < lowest) then lowest = settled end
-  end
+--@stream/floor.lua:2
+lowest = false
+local fields = redis.call('HGETALL', info)
+for index = 1, #fields, 2 do
+  local settled = fields[index] ~= '' and string.byte(fields[index]) ~= 1 and tonumber(fields[index + 1])
+  if settled and (not lowest or settled < lowest) then lowest = settled end
+end
+--@stream/store.lua:46
   return lowest
 end
 
@@ -317,7 +331,7 @@ local function new_generation()
   end
   return math.max(now, older + 1)
 end
---@stream/store.lua:68
+--@stream/store.lua:63
 local function create()
   if meta then return end
   generation, window, renewed = new_generation(), now, true
@@ -401,9 +415,9 @@ elseif #events > 1024 then
 else
   redis.pcall('PUBLISH', ARGV[1], head .. events)
 end
---@stream/store.lua:143
+--@stream/store.lua:138
 end
---@stream/publish.lua:12
+--@stream/publish.lua:13
 catch_up()
 local WINDOW, IDS = 120000, 1000000
 
@@ -1393,7 +1407,11 @@ if kind == 2 or kind == 3 or kind == 6 then
 local plan
 
 
-local sets, deletes, adds, removes, changes, ready = {}, {}, {}, {}, {}, {}
+
+local sets = { nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil }
+local adds = { nil, nil, nil, nil, nil, nil, nil, nil }
+local removes = { nil, nil, nil, nil }
+local deletes, changes, ready = {}, {}, {}
 
 
 local shapes = {}
@@ -1457,9 +1475,9 @@ local function read_adds()
   return ids, bodies, specs
 end
 
-local function exists(prefix, ids)
+local function has_alias(ids)
   local keys = {}
-  for at = 1, #ids do keys[at] = prefix .. ids[at] end
+  for at = 1, #ids do keys[at] = 'A' .. ids[at] end
   local values = call('HMGET', RECORDS, unpack(keys))
   for at = 1, #ids do
     if values[at] then return true end
@@ -1467,9 +1485,10 @@ local function exists(prefix, ids)
 end
 
 
-local function shape_for(spec, queues)
+local function shape_for(spec, queues, assignment)
   local _, _, tenant, _, routing = read('>I2c0c4I2c0c7B', spec)
-  local group = routing == 0 and (call('HGET', RECORDS, 'a' .. tenant) or 'default')
+  if assignment == nil then assignment = call('HGET', RECORDS, 'a' .. tenant) end
+  local group = routing == 0 and (assignment or 'default')
   local shape = group and new_shape(pack('>c0I2c0I4c0', '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000', #group, group, #spec, spec))
   if not shape then return end
   local class = pack('>I2c1c0BI2c0c4', #group + 1, 'g', group, 0, #shape.kind, shape.kind, shape.version)
@@ -1487,18 +1506,26 @@ end
 
 function plan()
   local ids, bodies, specs = read_adds()
-  if not ids or not load_header(unpack(call('HMGET', RECORDS, 'H', 'X', '#', '='))) then
-    return
+  if not ids or not ids[1] then return end
+  local _, _, first_tenant = read('>I2c0c4I2c0c7B', specs[1])
+  local heads = {}
+  for at = 1, #ids do heads[at] = 'j' .. ids[at] end
+  local stored = call('HMGET', RECORDS, 'H', 'X', '#', '=',
+    'a' .. first_tenant, unpack(heads))
+  if not load_header(unpack(stored, 1, 4)) or (header.has_aliases == 1 and has_alias(ids)) then return end
+  for at = 6, #stored do
+    if stored[at] then return end
   end
-  if exists('j', ids) or (header.has_aliases == 1 and exists('A', ids)) then return end
-  local by_spec, queues, replies = {}, {}, {}
+  local queues, replies = {}, {}
+  local by_spec = { [specs[1]] = shape_for(specs[1], queues, stored[5]) }
+  if not by_spec[specs[1]] then return end
   for at = 1, #ids do
     local id, body, spec = ids[at], bodies[at], specs[at]
     local shape = by_spec[spec] or shape_for(spec, queues)
     if not shape then return end
     local order, queue = stamp(), shape.queue
     local rank = order + (255 - shape.priority) * 30000000
-    set('j' .. id, pack('>BI8I8I8I8c8I8I4I4I4c0', 114, rank, order, floor(order / 1000), 0,
+    set(heads[at], pack('>BI8I8I8I8c8I8I4I4I4c0', 114, rank, order, floor(order / 1000), 0,
       '\000\000\000\000\000\000\000\000', 0, #body, 0, 0, shape.rest))
     set('b' .. id, body)
     insert(pack('>c0I8c0', shape.key, rank, id))
@@ -1618,13 +1645,17 @@ end
 
 
 local function served_queues(worker, group)
-  local entries, queues, keys =
-    stored_range(pack('>c1I2c1c0', 't', #group + 1, 'g', group),
-      '17'), {}, {}
-  if entries[17] or stored_range('t\000\009w' .. worker, '1')[1] then
-    return
+  local prefix = pack('>c1I2c1c0', 't', #group + 1, 'g', group)
+
+  local entries = stored_range('t', '2')
+  if not entries[1] then return entries end
+  if entries[2] or sub(entries[1], 1, #prefix) ~= prefix then
+    if stored_range('t\000\009w' .. worker, '1')[1] then return end
+    entries = stored_range(prefix, '17')
+    if entries[17] then return end
+    if not entries[1] then return entries end
   end
-  if not entries[1] then return queues end
+  local queues, keys = {}, {}
   local all, classes = {}, 0
   for at = 1, #entries do
     local entry = entries[at]
@@ -1661,7 +1692,8 @@ local function next_queue(queues, room)
   for at = 1, first and #queues or 0 do
     local queue = queues[at]
     if queue.size > 0 and queue.tenant == first.tenant then
-      queue.page = queue.page or stored_range(queue.key, min(room, 24 + 1))
+
+      queue.page = queue.page or stored_range(queue.key, queue.size == 1 and '1' or min(room, 24 + 1))
       local rank = read('>I8', queue.page[queue.taken + 1], #queue.key + 1)
       if not best or rank < lowest then best, lowest = queue, rank end
     end
@@ -1705,6 +1737,8 @@ local function plan_starts(ids, fences, worker)
   local out, keys, prefix, bytes = { '' }, {}, 'u' .. worker, 0
   if not ids[1] then return out end
   for at = 1, #ids do keys[at] = 'j' .. ids[at] end
+
+  if #ids == 1 then keys[2] = 'b' .. ids[1] end
   local heads = call('HMGET', RECORDS, unpack(keys))
   for at = 1, #ids do
     local id, head, fence = ids[at], heads[at], fences[at]
@@ -1718,7 +1752,7 @@ local function plan_starts(ids, fences, worker)
     insert(pack('>c0I8c0', prefix, fence, id))
     heads[at], keys[at], bytes, shape.claimed = head, 'b' .. id, bytes + size, shape.claimed + 1
   end
-  local bodies = call('HMGET', RECORDS, unpack(keys))
+  local bodies = #ids == 1 and { heads[2] } or call('HMGET', RECORDS, unpack(keys))
   for at = 1, #ids do
     local id, head, body = ids[at], heads[at], bodies[at] or ''
     out[2 * at], out[2 * at + 1] = pack('>I2c0I4c0I4', #id, id, #head, head, #body), body
@@ -1760,7 +1794,7 @@ end
   end
 --@pool/fast/apply.lua:4
 local function count_tasks()
-  local names, moves = {}, {}
+  local names, moves = { nil, nil, nil }, {}
   for _, shape in pairs(shapes) do
     for side = 1, shape.added + shape.claimed + shape.ended > 0 and 3 or 0 do
       local name = side == 1 and 'T' .. shape.kind or side == 2 and 'k' .. shape.kind
@@ -1772,7 +1806,8 @@ local function count_tasks()
       } or shape
     end
   end
-  local stored, kept, dropped = names[1] and call('HMGET', ACCOUNTS, unpack(names)), {}, {}
+  local stored = names[1] and call('HMGET', ACCOUNTS, unpack(names))
+  local kept, dropped = { nil, nil, nil, nil, nil, nil }, {}
   for at = 1, #names do
     local name, value = names[at], stored[at]
     local move = moves[name]
@@ -1797,11 +1832,10 @@ local function count_tasks()
 end
 
 
-local function idle_session(worker, kind, version)
-  local records = call('HMGET', RECORDS, 'K' .. worker .. kind, 'w' .. worker)
-  local _, lowest, highest = read('>I2c0I4I4', records[1] or '\000\000\000\000\000\000\000\000\000\000')
-  if not records[1] or version < lowest or highest < version then return end
-  local last, draining, suspects, group, idle = read('>I8BBI2c0I4c0', records[2])
+local function idle_session(served, session, version)
+  local _, lowest, highest = read('>I2c0I4I4', served or '\000\000\000\000\000\000\000\000\000\000')
+  if not served or version < lowest or highest < version then return end
+  local last, draining, suspects, group, idle = read('>I8BBI2c0I4c0', session)
   if idle ~= '' then return pack('>I8BBI2c0I4c0', last, draining, suspects, #group, group, 0, ''), idle end
 end
 
@@ -1811,9 +1845,13 @@ local function wake(class, notified)
   local prefix, found, from = pack('>c1I2c0', 'i', #lane - 1, sub(lane, 2)), 0, nil
   repeat
     local entries = stored_range(prefix, '2', from)
+    if not entries[1] then return end
+    local workers = { sub(entries[1], -8), sub(entries[#entries], -8) }
+    local records = call('HMGET', RECORDS, 'K' .. workers[1] .. kind, 'w' .. workers[1],
+      'K' .. workers[2] .. kind, 'w' .. workers[2])
     for at = 1, #entries do
-      local worker = sub(entries[at], -8)
-      local is_read, busy, idle = pcall(idle_session, worker, kind, version)
+      local worker = workers[at]
+      local is_read, busy, idle = pcall(idle_session, records[2 * at - 1], records[2 * at], version)
       if is_read and busy then
         found = found + 1
         if found == 1 then

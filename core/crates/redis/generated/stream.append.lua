@@ -14,6 +14,8 @@ if server_run == 'packed' then
   end
   server_run = table.remove(ARGV)
 end
+--@stream/append.lua:6
+local needs_policy = false
 --@stream/begin.lua:16
 local info, log, marks = KEYS[1], KEYS[2], KEYS[6]
 
@@ -67,7 +69,14 @@ end
 --@stream/begin.lua:37
   if meta then refusal, policy_at = check_stream(meta, ARGV[2]) end
   if refusal then return redis.error_reply(refusal) end
-  local last_write = meta and struct.unpack('>I8', meta, 9) or 0
+  if policy_at and not needs_policy then
+    local length, size, age, when_behind, ttl, sliding, deadline = struct.unpack('>I8I8I8I8I8I8I8', head_end, policy_at)
+    if ttl + sliding + deadline == 0 then policy = { max_len = length, max_bytes = size, max_age = age, when_behind = when_behind } end
+  end
+
+  local has_only_limits = policy ~= nil
+  if not has_only_limits then
+    local last_write = meta and struct.unpack('>I8', meta, 9) or 0
 --@stream/expire.lua:2
 local function expire(tombstone_ms)
   local scope, name = string.match(info, '^(.*}):s:(.*):i$')
@@ -125,13 +134,16 @@ function policy.note_write(number, at)
   end
   head_end = string.sub(head_end, 1, policy_at - 1) .. record .. string.sub(head_end, policy_at + #record)
 end
+--@stream/begin.lua:49
+  end
 --@stream/limits.lua:2
 if policy.max_len > 0 then max_len = policy.max_len end
 if policy.max_bytes > 0 then max_bytes = policy.max_bytes end
 if policy.max_age > 0 then max_age = policy.max_age < 1125899906842624 and policy.max_age or 0 end
 if policy.when_behind > 0 then slack = policy.when_behind - 1 end
 expires_unsettled = policy.max_age > 0 and (policy.when_behind == 0 or slack == 0)
---@stream/begin.lua:43
+--@stream/begin.lua:51
+  if has_only_limits then policy = nil end
 end
 if meta then
   generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, latest =
@@ -145,21 +157,43 @@ if meta then
     if other then run = here end
   end
 end
---@stream/append.lua:7
+--@stream/append.lua:8
 local count, events = tonumber(ARGV[4]), ARGV[5]
 local bytes = #events - 4 * count
 
 
-local roomy = last + count - cut < max_len and total + bytes - base <= max_bytes and max_age == 0
-if roomy and last > 0 and not renewed and total - mark_bytes < max_bytes / 256 then
+local is_plain = last > 0 and not renewed and total + bytes - base <= max_bytes and total - mark_bytes < max_bytes / 256
+if is_plain and max_age > 0 then
+  local next_mark = redis.call('LINDEX', marks, '1')
+  local has_old_part = next_mark and struct.unpack('>I8', next_mark, 17) < now - max_age
+  is_plain = not has_old_part and now - mark_time < max_age / 64
+end
+local first_kept = last + count - max_len + 1
+if is_plain and first_kept > cut and slack > 0 then
+  local lowest
+--@stream/floor.lua:2
+lowest = false
+local fields = redis.call('HGETALL', info)
+for index = 1, #fields, 2 do
+  local settled = fields[index] ~= '' and string.byte(fields[index]) ~= 1 and tonumber(fields[index + 1])
+  if settled and (not lowest or settled < lowest) then lowest = settled end
+end
+--@stream/append.lua:22
+  is_plain = not lowest or first_kept <= lowest + 1
+end
+if is_plain then
   local first = last + 1
   local head = struct.pack('>c1I8I8I8I8I4', 'e', generation, first, now, total, count)
   local id = string.format('%d-%d', life, last + count)
 --@overlap.lua:4
 local overlaps = count > 1 and redis.pcall('XRANGE', log, string.format('%d-%d', life, first), '+', 'COUNT', 1)[1]
---@stream/append.lua:18
+--@stream/append.lua:30
   if not overlaps and type(redis.pcall('XADD', log, id, head, events)) == 'string' then
     last, total = last + count, total + bytes
+    if first_kept > cut then
+      cut = first_kept
+      redis.call('XTRIM', log, 'MINID', string.format('%d-%d', life, cut))
+    end
     if policy then policy.note_write(last, now) end
     local packed =
       struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, now)
@@ -173,7 +207,7 @@ elseif #events > 1024 then
 else
   redis.pcall('PUBLISH', ARGV[1], head .. events)
 end
---@stream/append.lua:25
+--@stream/append.lua:41
     return struct.pack('>I8I8', generation, first)
   end
 end
@@ -219,12 +253,14 @@ end
 local lowest
 local function floor()
   if lowest ~= nil then return lowest end
-  lowest = false
-  local fields = redis.call('HGETALL', info)
-  for index = 1, #fields, 2 do
-    local settled = string.byte(fields[index]) ~= 1 and fields[index] ~= '' and tonumber(fields[index + 1])
-    if settled and (not lowest or settled < lowest) then lowest = settled end
-  end
+--@stream/floor.lua:2
+lowest = false
+local fields = redis.call('HGETALL', info)
+for index = 1, #fields, 2 do
+  local settled = fields[index] ~= '' and string.byte(fields[index]) ~= 1 and tonumber(fields[index + 1])
+  if settled and (not lowest or settled < lowest) then lowest = settled end
+end
+--@stream/store.lua:46
   return lowest
 end
 
@@ -254,7 +290,7 @@ local function new_generation()
   end
   return math.max(now, older + 1)
 end
---@stream/store.lua:68
+--@stream/store.lua:63
 local function create()
   if meta then return end
   generation, window, renewed = new_generation(), now, true
@@ -338,9 +374,9 @@ elseif #events > 1024 then
 else
   redis.pcall('PUBLISH', ARGV[1], head .. events)
 end
---@stream/store.lua:143
+--@stream/store.lua:138
 end
---@stream/append.lua:29
+--@stream/append.lua:45
 catch_up()
 if is_full(count, bytes) then return struct.pack('>I8I8', 0, 3) end
 local failed = append(count, bytes, events)

@@ -14,6 +14,8 @@ if server_run == 'packed' then
   end
   server_run = table.remove(ARGV)
 end
+--@stream/release.lua:3
+local needs_policy = true
 --@stream/begin.lua:16
 local info, log, marks = KEYS[1], KEYS[2], KEYS[6]
 
@@ -67,7 +69,14 @@ end
 --@stream/begin.lua:37
   if meta then refusal, policy_at = check_stream(meta, ARGV[2]) end
   if refusal then return redis.error_reply(refusal) end
-  local last_write = meta and struct.unpack('>I8', meta, 9) or 0
+  if policy_at and not needs_policy then
+    local length, size, age, when_behind, ttl, sliding, deadline = struct.unpack('>I8I8I8I8I8I8I8', head_end, policy_at)
+    if ttl + sliding + deadline == 0 then policy = { max_len = length, max_bytes = size, max_age = age, when_behind = when_behind } end
+  end
+
+  local has_only_limits = policy ~= nil
+  if not has_only_limits then
+    local last_write = meta and struct.unpack('>I8', meta, 9) or 0
 --@stream/expire.lua:2
 local function expire(tombstone_ms)
   local scope, name = string.match(info, '^(.*}):s:(.*):i$')
@@ -125,13 +134,16 @@ function policy.note_write(number, at)
   end
   head_end = string.sub(head_end, 1, policy_at - 1) .. record .. string.sub(head_end, policy_at + #record)
 end
+--@stream/begin.lua:49
+  end
 --@stream/limits.lua:2
 if policy.max_len > 0 then max_len = policy.max_len end
 if policy.max_bytes > 0 then max_bytes = policy.max_bytes end
 if policy.max_age > 0 then max_age = policy.max_age < 1125899906842624 and policy.max_age or 0 end
 if policy.when_behind > 0 then slack = policy.when_behind - 1 end
 expires_unsettled = policy.max_age > 0 and (policy.when_behind == 0 or slack == 0)
---@stream/begin.lua:43
+--@stream/begin.lua:51
+  if has_only_limits then policy = nil end
 end
 if meta then
   generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, latest =
@@ -187,12 +199,14 @@ end
 local lowest
 local function floor()
   if lowest ~= nil then return lowest end
-  lowest = false
-  local fields = redis.call('HGETALL', info)
-  for index = 1, #fields, 2 do
-    local settled = string.byte(fields[index]) ~= 1 and fields[index] ~= '' and tonumber(fields[index + 1])
-    if settled and (not lowest or settled < lowest) then lowest = settled end
-  end
+--@stream/floor.lua:2
+lowest = false
+local fields = redis.call('HGETALL', info)
+for index = 1, #fields, 2 do
+  local settled = fields[index] ~= '' and string.byte(fields[index]) ~= 1 and tonumber(fields[index + 1])
+  if settled and (not lowest or settled < lowest) then lowest = settled end
+end
+--@stream/store.lua:46
   return lowest
 end
 
@@ -222,7 +236,7 @@ local function new_generation()
   end
   return math.max(now, older + 1)
 end
---@stream/store.lua:68
+--@stream/store.lua:63
 local function create()
   if meta then return end
   generation, window, renewed = new_generation(), now, true
@@ -306,9 +320,9 @@ elseif #events > 1024 then
 else
   redis.pcall('PUBLISH', ARGV[1], head .. events)
 end
---@stream/store.lua:143
+--@stream/store.lua:138
 end
---@stream/release.lua:5
+--@stream/release.lua:6
 if not meta then return 0 end
 catch_up()
 

@@ -3,13 +3,25 @@
 -- ARGV, after those of every publish: how many events, and the events with their lengths.
 -- Returns one string with the generation and the first number, or with 0 and the refusal.
 
+local needs_policy = false
 --#include stream/begin.lua
 local count, events = tonumber(ARGV[4]), ARGV[5]
 local bytes = #events - 4 * count
--- Most create nothing, let nothing go and begin no part of the log: they do without the functions of the others, whose
--- making would take a third of their time. What they do is what `append` does, without its ifs.
-local roomy = last + count - cut < max_len and total + bytes - base <= max_bytes and max_age == 0
-if roomy and last > 0 and not renewed and total - mark_bytes < max_bytes / 256 then
+-- The fast path, for a publish that creates nothing and neither begins nor drops a part of the log. It does what `append` does, but defines
+-- no functions, which would take a third of its time. The marks that it trims past are dropped when the next part begins.
+local is_plain = last > 0 and not renewed and total + bytes - base <= max_bytes and total - mark_bytes < max_bytes / 256
+if is_plain and max_age > 0 then
+  local next_mark = redis.call('LINDEX', marks, '1')
+  local has_old_part = next_mark and struct.unpack('>I8', next_mark, 17) < now - max_age
+  is_plain = not has_old_part and now - mark_time < max_age / 64
+end
+local first_kept = last + count - max_len + 1
+if is_plain and first_kept > cut and slack > 0 then
+  local lowest
+--#include stream/floor.lua
+  is_plain = not lowest or first_kept <= lowest + 1
+end
+if is_plain then
   local first = last + 1
   local head = struct.pack('>c1I8I8I8I8I4', 'e', generation, first, now, total, count)
   local id = string.format('%d-%d', life, last + count)
@@ -17,6 +29,10 @@ if roomy and last > 0 and not renewed and total - mark_bytes < max_bytes / 256 t
   -- A log that is ahead of its info is for the others to mend.
   if not overlaps and type(redis.pcall('XADD', log, id, head, events)) == 'string' then
     last, total = last + count, total + bytes
+    if first_kept > cut then
+      cut = first_kept
+      redis.call('XTRIM', log, 'MINID', string.format('%d-%d', life, cut))
+    end
     if policy then policy.note_write(last, now) end
     local packed =
       struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, now)

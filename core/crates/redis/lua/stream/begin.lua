@@ -27,7 +27,7 @@ local generation, last, total, cut, base, window, mark_bytes, mark_time, life, r
 local renewed = false
 -- The end of the head is written back as it is: it may have another name of the codec, or extension fields.
 local head_end = meta and string.sub(meta, 89) or ARGV[2]
--- Absent for a stream that has no settings, as most have not.
+-- Absent for a stream without settings. Unless the script sets `needs_policy`, also for one that has only limits.
 local policy
 -- Whether events go at their age although a group has not settled them.
 local expires_unsettled = false
@@ -36,10 +36,19 @@ if not meta or head_end ~= ARGV[2] or string.byte(meta, 65) ~= 0 then
 --#include stream/head.lua
   if meta then refusal, policy_at = check_stream(meta, ARGV[2]) end
   if refusal then return redis.error_reply(refusal) end
-  local last_write = meta and struct.unpack('>I8', meta, 9) or 0
+  if policy_at and not needs_policy then
+    local length, size, age, when_behind, ttl, sliding, deadline = struct.unpack('>I8I8I8I8I8I8I8', head_end, policy_at)
+    if ttl + sliding + deadline == 0 then policy = { max_len = length, max_bytes = size, max_age = age, when_behind = when_behind } end
+  end
+  -- A publish does not change such a policy, so it needs none of the functions for that.
+  local has_only_limits = policy ~= nil
+  if not has_only_limits then
+    local last_write = meta and struct.unpack('>I8', meta, 9) or 0
 --#include stream/expire.lua
 --#include policy.lua
+  end
 --#include stream/limits.lua
+  if has_only_limits then policy = nil end
 end
 if meta then
   generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, latest =

@@ -8,6 +8,7 @@
 -- A field of the group is 'o' (settings), 'g' (the first generation of the life), or a part: 'l' and a lane, 'm' and a consumer; a
 -- part begins with its version.
 
+local needs_policy = true
 --#include stream/begin.lua
 --#include stream/store.lua
 local group, leases, name, settings, consumer = KEYS[8], KEYS[9], ARGV[4], ARGV[5], ARGV[6]

@@ -2,6 +2,7 @@
 --
 -- ARGV, after those of every publish: the numbers of a policy. Returns when it is needed again and the deadline, each 0 for never.
 
+local needs_policy = true
 --#include stream/begin.lua
 --#include stream/store.lua
 catch_up()

@@ -7,6 +7,7 @@
 -- Returns the generation and a status for each request: the refusal, or for each event its number, 0 if it is delayed,
 -- below 0 if it was there before: -1 less the number.
 
+local needs_policy = false
 --#include stream/begin.lua
 --#include stream/store.lua
 catch_up()

@@ -1,5 +1,6 @@
 -- Appends the delayed events that are due, at most 500, and no more once they have a megabyte.
 
+local needs_policy = true
 --#include stream/begin.lua
 --#include stream/store.lua
 if not meta then return 0 end

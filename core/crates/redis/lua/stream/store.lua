@@ -42,12 +42,7 @@ end
 local lowest
 local function floor()
   if lowest ~= nil then return lowest end
-  lowest = false
-  local fields = redis.call('HGETALL', info)
-  for index = 1, #fields, 2 do
-    local settled = string.byte(fields[index]) ~= 1 and fields[index] ~= '' and tonumber(fields[index + 1])
-    if settled and (not lowest or settled < lowest) then lowest = settled end
-  end
+--#include stream/floor.lua
   return lowest
 end
 

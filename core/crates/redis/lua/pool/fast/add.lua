@@ -19,19 +19,20 @@ local function read_adds()
   return ids, bodies, specs
 end
 
-local function exists(prefix, ids)
+local function has_alias(ids)
   local keys = {}
-  for at = 1, #ids do keys[at] = prefix .. ids[at] end
+  for at = 1, #ids do keys[at] = '<Key.ALIAS>' .. ids[at] end
   local values = call('HMGET', RECORDS, unpack(keys))
   for at = 1, #ids do
     if values[at] then return true end
   end
 end
 
--- The shape of new tasks with this spec, with their queue.
-local function shape_for(spec, queues)
+-- The shape of new tasks with this spec, with their queue. `assignment` is that of their tenant, or nil if it is not read yet.
+local function shape_for(spec, queues, assignment)
   local _, _, tenant, _, routing = read('<Layout.SPEC_UP_TO_ROUTING>', spec)
-  local group = routing == <Routing.Shared> and (call('HGET', RECORDS, '<Key.ASSIGNMENT>' .. tenant) or '<Task.DEFAULT_GROUP>')
+  if assignment == nil then assignment = call('HGET', RECORDS, '<Key.ASSIGNMENT>' .. tenant) end
+  local group = routing == <Routing.Shared> and (assignment or '<Task.DEFAULT_GROUP>')
   local shape = group and new_shape(pack('<Layout.NEW_HEAD_END>', '<Empty.HEAD_COUNTERS_AND_FLAGS>', #group, group, #spec, spec))
   if not shape then return end
   local class = pack('<Layout.GROUP_CLASS>', #group + 1, '<Key.GROUP_LANE>', group, <Mode.PLAIN>, #shape.kind, shape.kind, shape.version)
@@ -49,18 +50,26 @@ end
 
 function plan()
   local ids, bodies, specs = read_adds()
-  if not ids or not load_header(unpack(call('HMGET', RECORDS, '<Key.HEADER>', '<Key.EXTENSION>', '<History.KEY>', '<History.COPY>'))) then
-    return
+  if not ids or not ids[1] then return end
+  local _, _, first_tenant = read('<Layout.SPEC_UP_TO_ROUTING>', specs[1])
+  local heads = {}
+  for at = 1, #ids do heads[at] = '<Key.HEAD>' .. ids[at] end
+  local stored = call('HMGET', RECORDS, '<Key.HEADER>', '<Key.EXTENSION>', '<History.KEY>', '<History.COPY>',
+    '<Key.ASSIGNMENT>' .. first_tenant, unpack(heads))
+  if not load_header(unpack(stored, 1, 4)) or (header.has_aliases == 1 and has_alias(ids)) then return end
+  for at = 6, #stored do
+    if stored[at] then return end
   end
-  if exists('<Key.HEAD>', ids) or (header.has_aliases == 1 and exists('<Key.ALIAS>', ids)) then return end
-  local by_spec, queues, replies = {}, {}, {}
+  local queues, replies = {}, {}
+  local by_spec = { [specs[1]] = shape_for(specs[1], queues, stored[5]) }
+  if not by_spec[specs[1]] then return end
   for at = 1, #ids do
     local id, body, spec = ids[at], bodies[at], specs[at]
     local shape = by_spec[spec] or shape_for(spec, queues)
     if not shape then return end
     local order, queue = stamp(), shape.queue
     local rank = order + (<MAX_PRIORITY> - shape.priority) * <PRIORITY_AGEING_MICROS>
-    set('<Key.HEAD>' .. id, pack('<Layout.HEAD_START><Layout.RAW>', <State.Ready>, rank, order, floor(order / 1000), 0,
+    set(heads[at], pack('<Layout.HEAD_START><Layout.RAW>', <State.Ready>, rank, order, floor(order / 1000), 0,
       '<Encoded.NO_WORKER>', 0, #body, 0, 0, shape.rest))
     set('<Key.BODY>' .. id, body)
     insert(pack('<Layout.ENTRY>', shape.key, rank, id))

@@ -2,7 +2,7 @@
 
 -- Updates the tallies, and the accounts of kinds and tenants.
 local function count_tasks()
-  local names, moves = {}, {}
+  local names, moves = { nil, nil, nil }, {}
   for _, shape in pairs(shapes) do
     for side = 1, shape.added + shape.claimed + shape.ended > 0 and 3 or 0 do
       local name = side == 1 and '<Key.TALLY>' .. shape.kind or side == 2 and '<Key.KIND_LIMIT>' .. shape.kind
@@ -14,7 +14,8 @@ local function count_tasks()
       } or shape
     end
   end
-  local stored, kept, dropped = names[1] and call('HMGET', ACCOUNTS, unpack(names)), {}, {}
+  local stored = names[1] and call('HMGET', ACCOUNTS, unpack(names))
+  local kept, dropped = { nil, nil, nil, nil, nil, nil }, {}
   for at = 1, #names do
     local name, value = names[at], stored[at]
     local move = moves[name]
@@ -39,11 +40,10 @@ local function count_tasks()
 end
 
 -- What `wake` needs of a worker's session, if the worker is idle and serves this kind.
-local function idle_session(worker, kind, version)
-  local records = call('HMGET', RECORDS, '<Key.SERVED>' .. worker .. kind, '<Key.SESSION>' .. worker)
-  local _, lowest, highest = read('<Served>', records[1] or '<Empty.Served>')
-  if not records[1] or version < lowest or highest < version then return end
-  local last, draining, suspects, group, idle = read('<Session>', records[2])
+local function idle_session(served, session, version)
+  local _, lowest, highest = read('<Served>', served or '<Empty.Served>')
+  if not served or version < lowest or highest < version then return end
+  local last, draining, suspects, group, idle = read('<Session>', session)
   if idle ~= '' then return pack('<Session>', last, draining, suspects, #group, group, 0, ''), idle end
 end
 
@@ -53,9 +53,13 @@ local function wake(class, notified)
   local prefix, found, from = pack('<Layout.IDLE_PREFIX>', '<Key.IDLE>', #lane - 1, sub(lane, <Offset.BEHIND_TAG>)), 0, nil
   repeat
     local entries = stored_range(prefix, '2', from)
+    if not entries[1] then return end
+    local workers = { sub(entries[1], -<Size.WORKER>), sub(entries[#entries], -<Size.WORKER>) }
+    local records = call('HMGET', RECORDS, '<Key.SERVED>' .. workers[1] .. kind, '<Key.SESSION>' .. workers[1],
+      '<Key.SERVED>' .. workers[2] .. kind, '<Key.SESSION>' .. workers[2])
     for at = 1, #entries do
-      local worker = sub(entries[at], -<Size.WORKER>)
-      local is_read, busy, idle = pcall(idle_session, worker, kind, version)
+      local worker = workers[at]
+      local is_read, busy, idle = pcall(idle_session, records[2 * at - 1], records[2 * at], version)
       if is_read and busy then
         found = found + 1
         if found == 1 then

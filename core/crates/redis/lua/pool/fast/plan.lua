@@ -10,7 +10,11 @@
 local plan
 
 -- The plan: records to set and to delete, entries to add and to remove, changes for callers, and the classes that have ready tasks.
-local sets, deletes, adds, removes, changes, ready = {}, {}, {}, {}, {}, {}
+-- The nils reserve the room for one task, because a table that grows is allocated again and again.
+local sets = { nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil }
+local adds = { nil, nil, nil, nil, nil, nil, nil, nil }
+local removes = { nil, nil, nil, nil }
+local deletes, changes, ready = {}, {}, {}
 -- A head is read in two parts. The second is the same for all plain tasks of a kind, tenant and priority: its counters and flags are 0.
 -- By the second part of their heads, what tasks share, and how many of them are added, claimed and ended.
 local shapes = {}

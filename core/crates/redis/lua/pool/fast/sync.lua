@@ -74,13 +74,17 @@ end
 
 -- The ready queues that the worker serves, in the order of their classes. With many, a sync could run out of effort.
 local function served_queues(worker, group)
-  local entries, queues, keys =
-    stored_range(pack('<Layout.GROUP_TURNS_PREFIX>', '<Key.TURNS>', #group + 1, '<Key.GROUP_LANE>', group),
-      '<TOO_MANY_FAST_QUEUES>'), {}, {}
-  if entries[<TOO_MANY_FAST_QUEUES>] or stored_range('<Key.TURNS><Encoded.WORKER_LANE_LENGTH><Key.WORKER_LANE>' .. worker, '1')[1] then
-    return
+  local prefix = pack('<Layout.GROUP_TURNS_PREFIX>', '<Key.TURNS>', #group + 1, '<Key.GROUP_LANE>', group)
+  -- In a nearly empty pool, one read shows the turns of all lanes.
+  local entries = stored_range('<Key.TURNS>', '2')
+  if not entries[1] then return entries end
+  if entries[2] or sub(entries[1], 1, #prefix) ~= prefix then
+    if stored_range('<Key.TURNS><Encoded.WORKER_LANE_LENGTH><Key.WORKER_LANE>' .. worker, '1')[1] then return end
+    entries = stored_range(prefix, '<TOO_MANY_FAST_QUEUES>')
+    if entries[<TOO_MANY_FAST_QUEUES>] then return end
+    if not entries[1] then return entries end
   end
-  if not entries[1] then return queues end
+  local queues, keys = {}, {}
   local all, classes = {}, 0
   for at = 1, #entries do
     local entry = entries[at]
@@ -117,7 +121,8 @@ local function next_queue(queues, room)
   for at = 1, first and #queues or 0 do
     local queue = queues[at]
     if queue.size > 0 and queue.tenant == first.tenant then
-      queue.page = queue.page or stored_range(queue.key, min(room, <TASKS_PER_SYNC> + 1))
+      -- Redis takes longer to format a number than to read a short range.
+      queue.page = queue.page or stored_range(queue.key, queue.size == 1 and '1' or min(room, <TASKS_PER_SYNC> + 1))
       local rank = read('<Layout.U64>', queue.page[queue.taken + 1], #queue.key + 1)
       if not best or rank < lowest then best, lowest = queue, rank end
     end
@@ -161,6 +166,8 @@ local function plan_starts(ids, fences, worker)
   local out, keys, prefix, bytes = { '' }, {}, '<State.Running>' .. worker, 0
   if not ids[1] then return out end
   for at = 1, #ids do keys[at] = '<Key.HEAD>' .. ids[at] end
+  -- The bodies of several tasks may be too large for one reply, which only their heads show.
+  if #ids == 1 then keys[2] = '<Key.BODY>' .. ids[1] end
   local heads = call('HMGET', RECORDS, unpack(keys))
   for at = 1, #ids do
     local id, head, fence = ids[at], heads[at], fences[at]
@@ -174,7 +181,7 @@ local function plan_starts(ids, fences, worker)
     insert(pack('<Layout.ENTRY>', prefix, fence, id))
     heads[at], keys[at], bytes, shape.claimed = head, '<Key.BODY>' .. id, bytes + size, shape.claimed + 1
   end
-  local bodies = call('HMGET', RECORDS, unpack(keys))
+  local bodies = #ids == 1 and { heads[2] } or call('HMGET', RECORDS, unpack(keys))
   for at = 1, #ids do
     local id, head, body = ids[at], heads[at], bodies[at] or ''
     out[2 * at], out[2 * at + 1] = pack('<Layout.CLAIMED_BEFORE_BODY>', #id, id, #head, head, #body), body
