@@ -76,6 +76,7 @@ impl JoinOptions {
         let mut options = ponos::ring::JoinOptions::default();
         (options.peers, options.secret, options.advertise) = (self.peers, self.secret, self.advertise);
         (options.old_secret, options.registry_password) = (self.old_secret, self.registry_password);
+        options.callers = crate::blocking::callers();
         options.start_when_down = self.start_when_down;
         options
     }

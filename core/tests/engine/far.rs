@@ -14,6 +14,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use futures_util::FutureExt as _;
 use futures_util::future::maybe_done;
+use ponos::ring::{JoinOptions, Ring};
 use ponos::{Blocking, Callers, Error, ErrorKind, Event, Map, OpenOptions, Ponos, Result};
 use ponos_test_support::{Proxy, RedisServer, real_time_bound, soon, until};
 use tokio::runtime::Handle;
@@ -176,4 +177,27 @@ async fn faults_end_the_call_of_who_reads_soon() -> Result<()> {
     real_time_bound(taken, Duration::from_secs(2));
     proxy.thaw();
     Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make ci: it is slow"]
+async fn a_lone_caller_of_a_ring_gets_its_own_answers_also_after_a_peer_has_left() -> Result<()> {
+    let first = Ring::join("ring://127.0.0.1:0/far").await?;
+    let url = format!("ring://127.0.0.1:0/far?timeout=60s&peers={}", first.address());
+    let second = Ring::join(&url).await?;
+    let mut options = JoinOptions::default();
+    options.callers = Callers::Far(|wait| wait());
+    let store = Ring::join_with(&url, options).await?.store("s")?;
+    let write_and_read = |store: ponos::ring::Store| async move {
+        for number in 0..200 {
+            // Some answers take many reads.
+            let value = Bytes::from(vec![number; if number % 50 == 0 { 100_000 } else { 100 }]);
+            store.set("key", value.clone()).await?;
+            assert_eq!(store.get("key").await?, Some(value));
+        }
+        Ok::<_, Error>(())
+    };
+    joined(caller(write_and_read(store.clone()))).await?;
+    second.leave().await?;
+    joined(caller(write_and_read(store))).await
 }

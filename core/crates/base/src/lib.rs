@@ -6,6 +6,8 @@
 pub mod handler;
 pub mod host;
 pub mod lease;
+#[cfg(feature = "lending")]
+pub mod lending;
 pub mod metrics;
 pub mod retry;
 pub mod rt;

@@ -11,6 +11,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use ponos_base::lending::lone_calls::{KEPT, KEPT_IF_BLOCKING};
+use ponos_base::rt::take_blocking_permit;
 use ponos_base::time::{self, Instant};
 use ponos_base::url::Callers;
 use ponos_model::error::{Error, Result};
@@ -19,7 +21,6 @@ use tokio::sync::oneshot;
 use super::args::Args;
 use super::caller_count::CallerCount;
 use super::connection::link::{Link, ScriptCall, closed_meanwhile};
-use super::connection::lone_calls::KEPT;
 use super::connection::node::Role;
 use super::resp::Value;
 use super::room::{self, Place};
@@ -185,11 +186,13 @@ impl<F: BatchKind> Batcher<F> {
             (next, queue.count.is_alone())
         };
         let close = alone && self.link.servers.lone_calls.is_close();
-        let reading = self.link.reading(alone, close);
+        let is_blocking = take_blocking_permit();
+        let reading = self.link.reading(alone, close || is_blocking);
         // After a pause a caller is in no hurry: subscribers get the change first.
         self.call(next, alone && !close);
         if let Some(reading) = reading {
-            self.link.servers.lone_calls.kept(reading.until(KEPT, || !verdict.is_empty()));
+            let patience = if is_blocking { KEPT_IF_BLOCKING } else { KEPT };
+            self.link.servers.lone_calls.kept(reading.until(patience, || !verdict.is_empty()));
         }
         let verdict = verdict.await.unwrap_or_else(|_| Err(closed_meanwhile()));
         std::mem::forget(leaving);

@@ -4,13 +4,13 @@
 use std::future::Future;
 use std::pin::Pin;
 
+use ponos_base::lending::direct::{self, Direct};
 use ponos_base::tls::Tls;
 use ponos_base::url::RedisUrl;
 use ponos_model::error::{Error, Result};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 
-use super::direct::{self, Direct};
 use crate::answers;
 
 /// The two halves of a connection, and, if it can be read without the runtime, a handle for that.

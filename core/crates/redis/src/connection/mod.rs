@@ -12,12 +12,9 @@ mod cluster_clock;
 mod cluster_view;
 mod connector;
 pub mod dial;
-#[cfg_attr(not(unix), path = "direct_elsewhere.rs")]
-pub mod direct;
 mod durability;
 pub(super) mod link;
 pub(super) mod login;
-pub(super) mod lone_calls;
 pub(super) mod mux;
 pub(super) mod node;
 pub(super) mod open;

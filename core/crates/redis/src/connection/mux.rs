@@ -16,13 +16,13 @@ use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use ponos_base::lending::direct::{Direct, Loan};
 use ponos_base::time::{self, Instant};
 use ponos_base::url::Blocking;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::{Notify, watch};
 
 use super::dial::Socket;
-use super::direct::{Direct, Loan};
 use super::pubsub::{Inbox, Received, Router};
 use crate::answers::{self, Failure, Refusal};
 use crate::resp::{Malformed, Reader, Value};

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use parking_lot::{Mutex, RwLock};
+use ponos_base::lending::lone_calls::LoneCalls;
 use ponos_base::time;
 use ponos_base::url::Callers;
 use ponos_engine::ClientStatus;
@@ -19,7 +20,6 @@ use tokio::sync::{Notify, watch};
 use super::clock::EngineClock;
 use super::connector::Connector;
 use super::login::Login;
-use super::lone_calls::LoneCalls;
 use super::node::{Node, Role, State};
 use super::session::Session;
 use crate::answers;

@@ -29,6 +29,7 @@ mod invocation;
 mod key_state;
 mod lag;
 mod leave;
+mod lone_call;
 mod metrics;
 mod multistore;
 mod options;
@@ -43,11 +44,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use ponos_base::lending::lone_calls::LoneCalls;
 use ponos_base::metrics::Calls;
 use ponos_base::rt::Tasks;
 use ponos_base::time;
 pub use ponos_base::url::RingUrl;
-use ponos_base::url::{PeerUrl, Role};
+use ponos_base::url::{Callers, PeerUrl, Role};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 pub use ponos_ring_model::quorum::Level;
@@ -99,6 +101,8 @@ struct Shared {
     tasks: Arc<Tasks>,
     counting: Mutex<Counting>,
     calls: Calls,
+    callers: Callers,
+    lone_calls: LoneCalls,
     extensions: Mutex<HashMap<TypeId, Arc<dyn Any + Send + Sync>>>,
 }
 
@@ -248,11 +252,14 @@ impl Ring {
     #[boxed]
     async fn begin(role: Role, url: &str, options: JoinOptions) -> Result<Self> {
         let discovery = options.discovery.clone();
+        let callers = options.callers;
+        let lends_sockets = matches!(callers, Callers::Far(_));
         let all = Arc::new(options.with(role, url)?);
         let tasks =
             Arc::new(Tasks::new().ok_or_else(|| Error::invalid("a ring is joined inside a tokio runtime"))?);
-        let (address, peer) =
-            Process::begin(all.clone(), discovery, tasks.clone()).await.inspect_err(|_| tasks.stop())?;
+        let (address, peer) = Process::begin(all.clone(), discovery, lends_sockets, tasks.clone())
+            .await
+            .inspect_err(|_| tasks.stop())?;
         let PeerUrl { ring: url, leave_timeout, .. } = &*all;
         let (url, leave_timeout, counting) = (url.clone(), *leave_timeout, Mutex::default());
         let ring = Self {
@@ -265,6 +272,8 @@ impl Ring {
                 tasks,
                 counting,
                 calls: Calls::default(),
+                callers,
+                lone_calls: LoneCalls::new(callers),
                 extensions: Mutex::default(),
             }),
         };

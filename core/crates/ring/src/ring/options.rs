@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ponos_base::url::{Lost, PeerUrl, Place, RingUrl, Role, add, with_brackets};
+use ponos_base::url::{Callers, Lost, PeerUrl, Place, RingUrl, Role, add, with_brackets};
 use ponos_model::error::{Error, Result};
 
 use crate::discovery::Discovery;
@@ -25,6 +25,9 @@ pub struct JoinOptions {
     pub start_when_down: bool,
     /// Another way to find the other peers, in place of `peers`. The URL has to have `min_members` then.
     pub discovery: Option<Arc<dyn Discovery>>,
+    /// Where its callers are, for the bindings.
+    #[doc(hidden)]
+    pub callers: Callers,
 }
 
 impl JoinOptions {

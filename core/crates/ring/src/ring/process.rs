@@ -265,8 +265,12 @@ impl Process {
         Moment { here: time::whole_ms(time::since(self.began)), wall: time::wall_ms() }
     }
 
+    pub(super) fn calls_in_flight(&self) -> usize {
+        self.calls.len() + self.commands.len() + self.applies.len()
+    }
+
     fn step(&mut self, input: Input) {
-        self.wire.set_calls(self.calls.len() + self.commands.len() + self.applies.len());
+        self.wire.set_calls(self.calls_in_flight());
         self.step_at(self.now(), input);
     }
 

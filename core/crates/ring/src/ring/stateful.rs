@@ -113,9 +113,9 @@ impl Store {
             check_timeout(timeout)?;
             check_wrapped("the payload", payload.len(), shared.url.max_value)?;
             let (command, key, patience) = (self.key(name), self.key(key), time::whole_ms(timeout));
-            let answer = self
-                .ring()
-                .peer(|peer| peer.apply(Apply { command, key, payload, patience, ..Apply::default() }))??;
+            let answer = self.ring().begin_call(|peer| {
+                peer.apply(Apply { command, key, payload, patience, ..Apply::default() })
+            })?;
             let Applied { ending, is_final, .. } =
                 answer.await.map_err(|_| super::closed().with_maybe_applied(true))?;
             ending

@@ -442,7 +442,7 @@ impl Store {
         op: Op,
         options: Options,
     ) -> Result<Receiver<Answer>> {
-        let called = self.ring.peer(|peer| peer.call(self.key(key), op, options));
+        let called = self.ring.begin_call(|peer| Ok(peer.call(self.key(key), op, options)));
         called.map_err(|error| error.at(operation, &self.name))
     }
 

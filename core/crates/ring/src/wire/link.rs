@@ -10,6 +10,7 @@ use std::time::Duration;
 use futures_util::{FutureExt, Stream};
 use hyper_util::rt::TokioIo;
 use parking_lot::Mutex;
+use ponos_base::lending::direct;
 use ponos_base::rt::Tasks;
 use ponos_base::time::{self, Instant};
 use ponos_model::error::Result;
@@ -27,6 +28,7 @@ use tonic_prost::ProstCodec;
 
 use super::executor::Executor;
 use super::frame::{Frame, Greeting};
+use super::lending::{self, LendableSocket};
 use super::outgoing::frames;
 use super::proof::{self, NONCE, Role};
 use super::queue::{Queue, Urgency};
@@ -83,6 +85,7 @@ struct Dialer {
     shared: Arc<Shared>,
     queue: Arc<Queue>,
     contact: Arc<Mutex<Contact>>,
+    socket: LendableSocket,
 }
 
 impl Link {
@@ -95,11 +98,12 @@ impl Link {
             shared,
             queue: queue.clone(),
             contact: contact.clone(),
+            socket: LendableSocket::default(),
         };
         tasks.spawn(async move {
             tokio::select! {
                 biased;
-                () = dialer.keep_open() => {}
+                () = lending::run(dialer.socket.clone(), Box::pin(dialer.keep_open())) => {}
                 _ = dropped => {}
             }
         });
@@ -117,7 +121,7 @@ impl Link {
 }
 
 impl Dialer {
-    async fn keep_open(&self) {
+    async fn keep_open(self) {
         let (address, mut pause, mut has_warned) = (&self.address, PAUSES.0, false);
         loop {
             self.shared.wait_to_try(address).await;
@@ -134,6 +138,7 @@ impl Dialer {
                     Contact::Unknown
                 },
             );
+            *self.socket.lock() = None;
             if let (Contact::Refused(why), false) = (&contact, has_warned) {
                 has_warned = true;
                 tracing::warn!(target: "ponos::ring", address, "the handshake with a peer has failed: {why}");
@@ -162,8 +167,16 @@ impl Dialer {
             let socket = dial(&self.address).await?;
             is_accepted.store(true, Ordering::Relaxed);
             let opened = async {
-                greet(self.channel(socket, executor).await?, &self.shared.settings, frames.flatten_stream())
-                    .await
+                let settings = &self.shared.settings;
+                let (channel, lendable) = if settings.lends_sockets {
+                    let (reading, writing, lendable) = direct::split_tcp(socket).map_err(fault)?;
+                    (self.channel(tokio::io::join(reading, writing), executor).await?, lendable)
+                } else {
+                    (self.channel(socket, executor).await?, None)
+                };
+                let greeted = greet(channel, settings, frames.flatten_stream()).await?;
+                *self.socket.lock() = lendable;
+                Ok::<_, Status>(greeted)
             };
             opened.await.map_err(|error| {
                 tracing::debug!(target: "ponos::ring", address = self.address, %error, "a handshake has failed");
@@ -180,7 +193,11 @@ impl Dialer {
     }
 
     /// Begins HTTP/2 on a socket, with TLS if the ring has certificates.
-    async fn channel(&self, socket: TcpStream, executor: &Executor) -> Result<Channel, Status> {
+    async fn channel(
+        &self,
+        socket: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
+        executor: &Executor,
+    ) -> Result<Channel, Status> {
         let endpoint = Endpoint::from_shared(format!("http://{}", self.address)).map_err(fault)?;
         let endpoint =
             endpoint.http2_keep_alive_interval(ASK).keep_alive_timeout(SILENT).keep_alive_while_idle(true);

@@ -17,6 +17,7 @@ mod frame;
 #[cfg(test)]
 mod fuzz_tests;
 mod incoming;
+mod lending;
 mod link;
 mod outgoing;
 mod proof;
@@ -45,6 +46,7 @@ use tonic::Status;
 use self::directory::Directory;
 pub(crate) use self::directory::Standing;
 use self::frame::{Frame, Known};
+pub(crate) use self::lending::Borrower;
 use self::link::Link;
 pub(crate) use self::link::{Connected, Contact};
 use self::queue::Queue;
@@ -80,6 +82,8 @@ pub(crate) struct Settings {
     pub(crate) address: String,
     /// If connections are to be encrypted.
     pub(crate) tls: Option<Tls>,
+    /// Whether callers are outside the runtime: see [`lending`]. It costs a second descriptor for each connection.
+    pub(crate) lends_sockets: bool,
 }
 
 impl Settings {

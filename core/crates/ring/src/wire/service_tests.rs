@@ -21,7 +21,13 @@ use super::*;
 const SECRET: &str = "canary-right";
 
 fn settings() -> Settings {
-    Settings { ring: "shop".into(), secrets: vec![SECRET.into()], address: String::new(), tls: None }
+    Settings {
+        ring: "shop".into(),
+        secrets: vec![SECRET.into()],
+        address: String::new(),
+        tls: None,
+        lends_sockets: true,
+    }
 }
 
 /// The connections of a peer, and what they have passed on.

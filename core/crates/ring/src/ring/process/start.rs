@@ -36,13 +36,14 @@ impl Process {
     pub(in super::super) async fn begin(
         url: Arc<PeerUrl>,
         discovery: Option<Arc<dyn Discovery>>,
+        lends_sockets: bool,
         tasks: Arc<Tasks>,
     ) -> Result<(String, Handle)> {
         check_files(&url.ring.peers)?;
         let peer = Handle::default();
         let arrives = peer.clone();
         let arrive = Arc::new(move |arrival| arrives.with(|process| process.arrive(arrival)));
-        let wire = wire(&url, arrive, tasks.clone()).await?;
+        let wire = wire(&url, lends_sockets, arrive, tasks.clone()).await?;
         let address = wire.address().to_owned();
         let port = [&address, &url.ring.listen].iter().find_map(|at| at.rsplit_once(':')?.1.parse().ok());
         let registry = url
@@ -88,12 +89,13 @@ impl Process {
 
 async fn wire(
     PeerUrl { ring: url, old_secret, tls_name, role, .. }: &PeerUrl,
+    lends_sockets: bool,
     arrive: Arrive,
     tasks: Arc<Tasks>,
 ) -> Result<Wire> {
     let tls = url.tls.as_ref().map(|files| Tls::read(files, tls_name.as_deref())).transpose()?;
     let secrets = old_secret.iter().chain([&url.secret]).cloned().collect();
-    let settings = Settings { ring: url.name.clone(), secrets, address: String::new(), tls };
+    let settings = Settings { ring: url.name.clone(), secrets, address: String::new(), tls, lends_sockets };
     if *role == Role::Client {
         return Ok(Wire::new(settings, arrive, tasks));
     }

@@ -4,11 +4,15 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use ponos_base::time::{self, Instant};
-use ponos_base::url::Callers;
+
+use crate::time::{self, Instant};
+use crate::url::Callers;
 
 /// The longest time that a call keeps its thread. The thread sleeps meanwhile.
-pub(crate) const KEPT: Duration = Duration::from_micros(250);
+pub const KEPT: Duration = Duration::from_micros(250);
+
+/// The same for a thread that has nothing else to do.
+pub const KEPT_IF_BLOCKING: Duration = Duration::from_millis(2);
 
 /// The first calls of a loop do not keep their thread, and nor does one in [`TURN`] later. Other callers show up then.
 const FIRST: u32 = 16;
@@ -20,7 +24,7 @@ const SELDOM: u32 = 64;
 
 /// The recent calls of a client that had no other call beside them.
 #[derive(Debug)]
-pub(crate) struct LoneCalls {
+pub struct LoneCalls {
     /// When the last one had its answer.
     last: Mutex<Option<Instant>>,
     /// How many calls in a row were alone.
@@ -32,7 +36,7 @@ pub(crate) struct LoneCalls {
 }
 
 impl LoneCalls {
-    pub(crate) fn new(callers: Callers) -> Self {
+    pub fn new(callers: Callers) -> Self {
         let close = match callers {
             Callers::Near => Duration::from_micros(300),
             Callers::Far(_) => Duration::from_millis(1),
@@ -42,7 +46,7 @@ impl LoneCalls {
 
     /// Whether a call may keep the thread of its caller until its answer is here: it is alone, as those before it were, and
     /// follows them closely.
-    pub(crate) fn keeps_thread(&self, alone: bool, close: bool) -> bool {
+    pub fn keeps_thread(&self, alone: bool, close: bool) -> bool {
         if !alone {
             self.alone.store(0, Ordering::Relaxed);
             return false;
@@ -52,7 +56,7 @@ impl LoneCalls {
     }
 
     /// Learns whether an answer came in the time that a call kept its thread.
-    pub(crate) fn kept(&self, answered: bool) {
+    pub fn kept(&self, answered: bool) {
         if answered {
             self.misses.store(0, Ordering::Relaxed);
         } else {
@@ -70,12 +74,12 @@ impl LoneCalls {
     }
 
     /// Whether a call follows the one before closely.
-    pub(crate) fn is_close(&self) -> bool {
+    pub fn is_close(&self) -> bool {
         self.last.lock().is_some_and(|last| time::since(last) < self.close)
     }
 
     /// A lone call has its answer.
-    pub(crate) fn answered(&self) {
+    pub fn answered(&self) {
         *self.last.lock() = Some(time::now());
     }
 }

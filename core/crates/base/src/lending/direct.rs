@@ -1,8 +1,8 @@
-//! A socket without TLS that the runtime can lend to a thread which waits for an answer itself.
+//! A socket that the runtime can lend to a thread which waits for an answer itself.
 //!
 //! While it is lent, the runtime does not watch it. So what arrives wakes that thread, and no other.
 
-use std::io::{Error, ErrorKind, Result};
+use std::io::{Error, ErrorKind, IoSlice, Result};
 use std::os::fd::OwnedFd;
 use std::path::Path;
 use std::pin::Pin;
@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
-use rustix::net::{RecvFlags, SendFlags};
+use rustix::net::{RecvFlags, SendAncillaryBuffer, SendFlags, sendmsg};
 use tokio::io::unix::AsyncFd;
 use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf};
 use tokio::net::{TcpStream, UnixStream};
@@ -51,24 +51,26 @@ struct Watch {
 enum State {
     Watched(AsyncFd<Arc<OwnedFd>>),
     Lent,
+    /// It is lent, and [`wait_for_any`] has found something to read.
+    LentAndReadable,
     /// The runtime could not take it back.
     Failed(ErrorKind),
 }
 
 /// The right of one thread to read. Dropped, it goes back to the runtime.
 #[derive(Debug)]
-pub(super) struct Loan(Direct);
+pub struct Loan(Direct);
 
 /// The writing half. It has a descriptor of its own, because a runtime takes each only once.
-pub(super) struct Writer(AsyncFd<Arc<OwnedFd>>);
+pub struct Writer(AsyncFd<Arc<OwnedFd>>);
 
-pub(super) type Halves = (Direct, Writer, Option<Direct>);
+pub type Halves = (Direct, Writer, Option<Direct>);
 
-pub(super) async fn connect_local(path: impl AsRef<Path>) -> Result<Halves> {
+pub async fn connect_local(path: impl AsRef<Path>) -> Result<Halves> {
     Direct::split(UnixStream::connect(path).await?.into_std()?.into())
 }
 
-pub(super) fn split_tcp(stream: TcpStream) -> Result<Halves> {
+pub fn split_tcp(stream: TcpStream) -> Result<Halves> {
     Direct::split(stream.into_std()?.into())
 }
 
@@ -84,7 +86,7 @@ impl Direct {
     }
 
     /// Takes it from the runtime, unless another thread has it.
-    pub(super) fn borrow(&self) -> Option<Loan> {
+    pub fn borrow(&self) -> Option<Loan> {
         let mut watch = self.0.watch.lock();
         let State::Watched(_) = watch.state else { return None };
         watch.state = State::Lent;
@@ -94,15 +96,30 @@ impl Direct {
 
 impl Loan {
     /// Reads what is there, without waiting.
-    pub(super) fn read(&self, into: &mut [u8]) -> Result<usize> {
+    pub fn read(&self, into: &mut [u8]) -> Result<usize> {
         receive(&self.0.0.socket, into)
     }
 
     /// Waits until there is something to read; `false` if nothing comes in time.
-    pub(super) fn wait(&self, time: Duration) -> bool {
+    pub fn wait(&self, time: Duration) -> bool {
         let Ok(time) = Timespec::try_from(time) else { return false };
         poll(&mut [PollFd::new(&self.0.0.socket, PollFlags::IN)], Some(&time)).is_ok_and(|ready| ready > 0)
     }
+}
+
+/// Waits until one of these sockets is readable, and wakes its task, which can then read once. Returns false if nothing comes in time.
+pub fn wait_for_any(loans: &[Loan], time: Duration) -> bool {
+    let Ok(time) = Timespec::try_from(time) else { return false };
+    let mut sockets: Vec<_> = loans.iter().map(|loan| PollFd::new(&loan.0.0.socket, PollFlags::IN)).collect();
+    if !poll(&mut sockets, Some(&time)).is_ok_and(|ready| ready > 0) {
+        return false;
+    }
+    for (loan, _) in loans.iter().zip(&sockets).filter(|(_, socket)| !socket.revents().is_empty()) {
+        let mut watch = loan.0.0.watch.lock();
+        watch.state = State::LentAndReadable;
+        watch.task.wake_by_ref();
+    }
+    true
 }
 
 impl Drop for Loan {
@@ -140,6 +157,14 @@ impl AsyncRead for Direct {
         let watched = match state {
             State::Watched(watched) => watched,
             State::Lent => return Poll::Pending,
+            State::LentAndReadable => {
+                *state = State::Lent;
+                let most = into.remaining().min(SMALL_READ);
+                return match receive(&self.0.socket, into.initialize_unfilled_to(most)) {
+                    Err(error) if error.kind() == ErrorKind::WouldBlock => Poll::Pending,
+                    read => Poll::Ready(read.map(|bytes| into.advance(bytes))),
+                };
+            }
             State::Failed(kind) => return Poll::Ready(Err(Error::from(*kind))),
         };
         loop {
@@ -171,14 +196,38 @@ fn receive(socket: &OwnedFd, into: &mut [u8]) -> Result<usize> {
     Ok(rustix::net::recv(socket, into, RecvFlags::empty())?.0)
 }
 
-impl AsyncWrite for Writer {
-    fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<Result<usize>> {
+impl Writer {
+    fn poll_send(
+        &self,
+        context: &mut Context<'_>,
+        send: impl Fn(&OwnedFd) -> rustix::io::Result<usize>,
+    ) -> Poll<Result<usize>> {
         loop {
             let mut readiness = ready!(self.0.poll_write_ready(context))?;
-            if let Ok(sent) = readiness.try_io(|socket| Ok(rustix::net::send(socket, bytes, NO_SIGNAL)?)) {
+            if let Ok(sent) = readiness.try_io(|socket| Ok(send(socket.get_ref())?)) {
                 return Poll::Ready(sent);
             }
         }
+    }
+}
+
+impl AsyncWrite for Writer {
+    fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<Result<usize>> {
+        self.poll_send(context, |socket| rustix::net::send(socket, bytes, NO_SIGNAL))
+    }
+
+    fn poll_write_vectored(
+        self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        parts: &[IoSlice<'_>],
+    ) -> Poll<Result<usize>> {
+        self.poll_send(context, |socket| {
+            sendmsg(socket, parts, &mut SendAncillaryBuffer::default(), NO_SIGNAL)
+        })
+    }
+
+    fn is_write_vectored(&self) -> bool {
+        true
     }
 
     fn poll_flush(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<Result<()>> {

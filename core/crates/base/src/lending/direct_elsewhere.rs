@@ -7,16 +7,16 @@ use std::time::Duration;
 use tokio::io::{ReadHalf, WriteHalf};
 use tokio::net::TcpStream;
 
-pub(super) type Halves = (ReadHalf<TcpStream>, WriteHalf<TcpStream>, Option<Direct>);
+pub type Halves = (ReadHalf<TcpStream>, WriteHalf<TcpStream>, Option<Direct>);
 
-pub(super) async fn connect_local(_path: impl AsRef<Path>) -> Result<Halves> {
+pub async fn connect_local(_path: impl AsRef<Path>) -> Result<Halves> {
     Err(Error::new(
         ErrorKind::Unsupported,
         "ponos has no Unix sockets on Windows: name a host, as in redis://localhost",
     ))
 }
 
-pub(super) fn split_tcp(stream: TcpStream) -> Result<Halves> {
+pub fn split_tcp(stream: TcpStream) -> Result<Halves> {
     let (reading, writing) = tokio::io::split(stream);
     Ok((reading, writing, None))
 }
@@ -25,18 +25,22 @@ pub(super) fn split_tcp(stream: TcpStream) -> Result<Halves> {
 #[derive(Clone, Debug)]
 pub enum Direct {}
 
-pub(super) type Loan = Direct;
+pub type Loan = Direct;
 
 impl Direct {
-    pub(super) fn borrow(&self) -> Option<Loan> {
+    pub fn borrow(&self) -> Option<Loan> {
         match *self {}
     }
 
-    pub(super) fn read(&self, _: &mut [u8]) -> Result<usize> {
+    pub fn read(&self, _: &mut [u8]) -> Result<usize> {
         match *self {}
     }
 
-    pub(super) fn wait(&self, _: Duration) -> bool {
+    pub fn wait(&self, _: Duration) -> bool {
         match *self {}
     }
+}
+
+pub fn wait_for_any(_: &[Loan], _: Duration) -> bool {
+    false
 }
