@@ -144,11 +144,11 @@ func (c *call) run(ctx context.Context, on *handle, op string) {
 
 // submit begins a call. If it need not wait, it has its answer.
 func (c *call) submit(on *handle, op string, cancelable bool) C.PonosReply {
-	on.calling.Lock()
+	entry := on.enter(c.number)
 	reply := C.ponos_submit(on.id, (*C.uint8_t)(unsafe.StringData(op)), C.size_t(len(op)),
 		(*C.uint8_t)(unsafe.SliceData(*c.args)), C.size_t(len(*c.args)), C.uint64_t(c.number), C.bool(cancelable),
 		C.bool(c.then != nil), (*C.uint8_t)(&c.room[0]), C.size_t(len(c.room)))
-	on.calling.Unlock()
+	entry.Unlock()
 	runtime.KeepAlive(on)
 	switch {
 	case bool(reply.waits):

@@ -24,9 +24,9 @@ import (
 type handle struct {
 	id    C.size_t
 	named string
-	// calling lets one call at a time into the core, which has to decide writes one by one anyway: a goroutine that
-	// waited there for another would take a thread with it.
-	calling sync.Mutex
+	// entries limit the calls that are in the core at once: a goroutine that waited there for another would take a thread
+	// with it. With a single entry, callers would mostly sleep and be woken again.
+	entries [4]sync.Mutex
 	ofJob   runState
 }
 
@@ -37,6 +37,18 @@ func newHandle(id uintptr, name string) *handle {
 	h := &handle{id: C.size_t(id), named: name}
 	runtime.AddCleanup(h, func(id C.size_t) { C.ponos_free(id) }, h.id)
 	return h
+}
+
+// enter locks a free entry, or else waits for the one that the call's number chooses.
+func (h *handle) enter(number uint64) *sync.Mutex {
+	for i := range h.entries {
+		if h.entries[i].TryLock() {
+			return &h.entries[i]
+		}
+	}
+	entry := &h.entries[number%uint64(len(h.entries))]
+	entry.Lock()
+	return entry
 }
 
 func (h *handle) name() string { return cmp.Or(h, &nothing).named }

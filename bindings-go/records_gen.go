@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "752e592759a303d0"
+var schema = "c33559a3dc819101"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string

@@ -5,10 +5,10 @@
 //! is answered through the [`queue`](crate::queue), which the loop drains on the same thread: so no answer is met before
 //! its call has been told to [`Calls::wait`].
 
-use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use foldhash::HashMap;
 use parking_lot::Mutex;
 use ponos::Result;
 
@@ -67,7 +67,7 @@ impl<W> Calls<W> {
     /// a number.
     pub fn begin_packed(&self, on: &Object, call: &[u8], object: impl Fn(u64) -> Object) -> (u64, Submitted) {
         match packed::unpack_call(call, object) {
-            Ok((op, args)) => self.begin(on, &op, args),
+            Ok((op, args)) => self.begin(on, op, args),
             Err(error) => (0, Submitted::Ready(Err(error))),
         }
     }

@@ -827,6 +827,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "worker.next_round", writes: false, local: false, begin: worker_next_round }
         }
         "worker.turn" => &Operation { name: "worker.turn", writes: false, local: false, begin: worker_turn },
+        "worker.finish" => {
+            &Operation { name: "worker.finish", writes: false, local: false, begin: worker_finish }
+        }
         "worker.running" => {
             &Operation { name: "worker.running", writes: false, local: false, begin: worker_running }
         }
@@ -3011,6 +3014,12 @@ fn worker_turn(on: &Object, args: &mut Args) -> Result<Begun> {
     let max = args.take("max")?;
     let ended = args.take("ended")?;
     Ok(Begun::Ready(on.turn(max, ended)?.into()))
+}
+
+fn worker_finish(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Worker = target(on)?;
+    let ended = args.take("ended")?;
+    Ok(Begun::Ready(on.finish(ended)?.into()))
 }
 
 fn worker_running(on: &Object, _: &mut Args) -> Result<Begun> {

@@ -31,6 +31,8 @@ pub mod args;
 mod bell;
 pub mod blocking;
 pub mod c;
+#[cfg(test)]
+mod call_count_tests;
 pub mod calls;
 pub mod decoded;
 pub mod deliver;

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "752e592759a303d0";
+pub(crate) const SCHEMA: &str = "c33559a3dc819101";
 
 /// The options whose names in Go are more than a change of case.
 pub(crate) const GO_NAMES: &[(&str, &str)] = &[

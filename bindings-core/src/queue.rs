@@ -5,6 +5,7 @@
 //! and [`LOGS`] log records, so it is bounded by its users.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::Mutex;
@@ -12,6 +13,7 @@ use ponos::Result;
 
 use crate::log::{LOGS, Record};
 use crate::plain::Plain;
+use crate::runtime::{WakeLanguage, wake_after_round};
 
 /// What waits for a loop: the number that the binding gave a call, and its result; under 0, a log record.
 pub type Item = (u64, Result<Plain>);
@@ -20,7 +22,7 @@ pub type Item = (u64, Result<Plain>);
 pub struct Queue {
     items: Mutex<VecDeque<Item>>,
     logs: Mutex<usize>,
-    bell: Box<dyn Fn() + Send + Sync>,
+    bell: WakeLanguage,
     closed: AtomicBool,
 }
 
@@ -36,7 +38,7 @@ impl Queue {
     #[must_use]
     pub fn new(bell: impl Fn() + Send + Sync + 'static) -> Self {
         let (items, logs) = (Mutex::default(), Mutex::new(0));
-        Self { items, logs, bell: Box::new(bell), closed: AtomicBool::new(false) }
+        Self { items, logs, bell: Arc::new(bell), closed: AtomicBool::new(false) }
     }
 
     /// Adds a finished call, whose number is not 0.
@@ -58,7 +60,14 @@ impl Queue {
 
     /// Takes all that waits.
     pub fn drain(&self) -> VecDeque<Item> {
-        let items = std::mem::take(&mut *self.items.lock());
+        let items = {
+            let mut items = self.items.lock();
+            if items.is_empty() {
+                return VecDeque::new();
+            }
+            let next_batch = VecDeque::with_capacity(items.len());
+            std::mem::replace(&mut *items, next_batch)
+        };
         let logs = items.iter().filter(|(call, _)| *call == 0).count();
         *self.logs.lock() -= logs;
         items
@@ -85,7 +94,7 @@ impl Queue {
             items.len() == 1
         };
         if was_empty {
-            (self.bell)();
+            wake_after_round(&self.bell);
         }
     }
 }
@@ -93,7 +102,6 @@ impl Queue {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::sync::Arc;
     use std::sync::atomic::AtomicUsize;
 
     #[test]

@@ -1,7 +1,7 @@
 //! Running an operation for a foreign caller: first on its own thread, then, if it has to wait, on the runtime.
 
 use std::sync::Arc;
-use std::task::{Poll, Waker};
+use std::task::Poll;
 
 use ponos::{Error, Result};
 
@@ -72,12 +72,8 @@ pub(crate) fn attempt(
         Err(error) => return (ready(Err(error)), false),
     };
     let _entered = turn.owned().handle().enter();
-    // Most calls that are ready at once are so for good; for them nothing is made that could be woken.
-    if let Poll::Ready(result) = work.poll(Waker::noop()) {
-        return (ready(result), true);
-    }
     let call = Call::new(turn.owned());
-    if let Poll::Ready(result) = work.poll(&call.clone().into()) {
+    if let Poll::Ready(result) = call.poll_first(&mut work) {
         return (ready(result), true);
     }
     call.leave(work, Completion::new(done, on, op));

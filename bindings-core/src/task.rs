@@ -39,6 +39,15 @@ impl<F: FnOnce(Result<Plain>) + Send + 'static> Call<F> {
         Arc::new(Self { owned: owned.clone(), state: AtomicU8::new(POLLED), work: Mutex::new(None) })
     }
 
+    /// Polls it on its caller's thread. If it was woken meanwhile, a second poll may save the way through the runtime.
+    pub(crate) fn poll_first(self: &Arc<Self>, work: &mut Guarded) -> Poll<Result<Plain>> {
+        let waker = self.clone().into();
+        match work.poll(&waker) {
+            Poll::Pending if self.state.swap(POLLED, Ordering::AcqRel) == WOKEN_AGAIN => work.poll(&waker),
+            polled => polled,
+        }
+    }
+
     /// Its caller leaves it: it has been polled, and has to wait.
     pub(crate) fn leave(self: &Arc<Self>, work: Guarded, completion: Completion<F>) {
         *self.work.lock() = Some((work, completion));
@@ -56,6 +65,10 @@ impl<F: FnOnce(Result<Plain>) + Send + 'static> Call<F> {
 
 impl<F: FnOnce(Result<Plain>) + Send + 'static> Wake for Call<F> {
     fn wake(self: Arc<Self>) {
+        self.wake_by_ref();
+    }
+
+    fn wake_by_ref(self: &Arc<Self>) {
         let next = |state| Some(if matches!(state, IDLE | WOKEN) { WOKEN } else { WOKEN_AGAIN });
         if self.state.fetch_update(Ordering::AcqRel, Ordering::Acquire, next) == Ok(IDLE) {
             self.owned.wake(self.clone());

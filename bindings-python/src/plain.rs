@@ -35,7 +35,12 @@ impl Handle {
 }
 
 pub(crate) fn list<'py>(values: impl Iterator<Item = Bound<'py, PyAny>>, deep: u8) -> PyResult<Vec<Plain>> {
-    values.map(|value| given(&value, deep)).collect()
+    // `collect` into a `Result` does not know the length, and would allocate several times.
+    let mut list = Vec::with_capacity(values.size_hint().0);
+    for value in values {
+        list.push(given(&value, deep)?);
+    }
+    Ok(list)
 }
 
 /// A value from Python, also a thing of the core or what it gave. Bytes are copied, because no thread of the core may touch a Python object.
@@ -57,6 +62,8 @@ pub(crate) fn given(value: &Bound<'_, PyAny>, deep: u8) -> PyResult<Plain> {
         number.map_or_else(|_| Plain::Large(digits()), Plain::Int)
     } else if let Ok(number) = value.cast::<PyFloat>() {
         Plain::Float(number.value())
+    } else if let Ok(values) = value.cast_exact::<PyList>() {
+        Plain::List(list(values.iter(), deep)?)
     } else if value.is_instance_of::<PyList>() || value.is_instance_of::<PyTuple>() {
         Plain::List(list(value.extract::<Vec<_>>()?.into_iter(), deep)?)
     } else if value.is_instance_of::<PyByteArray>() || value.is_instance_of::<PyMemoryView>() {

@@ -63,12 +63,12 @@ impl Queue {
 impl Pending {
     fn settle(&self, py: Python<'_>, result: Result<Plain>) -> PyResult<()> {
         let future = self.future.bind(py);
-        if future.call_method0("done")?.is_truthy()? {
+        if future.call_method0(intern!(py, "done"))?.is_truthy()? {
             return Ok(());
         }
         match result.map_err(raised).and_then(|answer| shown(py, answer, &self.codec)) {
-            Ok(object) => future.call_method1("set_result", (object,))?,
-            Err(error) => future.call_method1("set_exception", (error.into_value(py),))?,
+            Ok(object) => future.call_method1(intern!(py, "set_result"), (object,))?,
+            Err(error) => future.call_method1(intern!(py, "set_exception"), (error.into_value(py),))?,
         };
         Ok(())
     }
@@ -198,7 +198,7 @@ fn future_of<'py>(py: Python<'py>, running: &Bound<'py, PyAny>, op: &str) -> Mad
     if OPERATIONS_ADDING_WORK.contains(&op) {
         return ADDING.import(py, "ponos.adding", "AddingFuture")?.call0();
     }
-    running.call_method0("create_future")
+    running.call_method0(intern!(py, "create_future"))
 }
 
 /// How often a waiting call looks for signals, such as Ctrl-C.

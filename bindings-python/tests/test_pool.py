@@ -36,6 +36,28 @@ def test_def_handlers_run_in_threads_and_know_their_task(run):
     run(story())
 
 
+def test_a_def_task_ends_while_its_event_loop_is_blocked(run):
+    url = "memory://blocked-loop"
+    started, may_return = threading.Event(), threading.Event()
+
+    def double(job):
+        started.set()
+        may_return.wait()
+        return job.payload * 2
+
+    async def story(blocking_pool):
+        async with ponos.open(url) as client:
+            pool = await client.pool("blocked", codec=ponos.json)
+            async with pool.work({"double": double}):
+                task = blocking_pool.enqueue("double", 21)
+                await asyncio.to_thread(started.wait)
+                may_return.set()
+                assert task.result(timeout=30) == 42
+
+    with ponos.sync.open(url) as client:
+        run(story(client.pool("blocked", codec=ponos.json)))
+
+
 def test_what_the_codec_cannot_write_is_a_failure(run):
     async def story():
         client = await ponos.open("memory://")

@@ -361,6 +361,17 @@ impl Worker {
         })
     }
 
+    /// Says from any thread how calls have ended. Unlike `turn`, it does not show that the event loop runs.
+    #[doc(hidden)]
+    pub fn finish(&self, ended: Vec<CallEnd>) -> Result<()> {
+        let ends = ended.into_iter().map(|CallEnd(number, end)| (number, end)).collect();
+        match &*self.0 {
+            HostedWorker::Pool(worker) => drop(worker.runtime().reply(ends)),
+            HostedWorker::Ring(commands) => drop(commands.runtime().reply(ends)),
+        }
+        Ok(())
+    }
+
     /// Returns how many tasks it is running.
     pub fn running(&self) -> Result<usize> {
         Ok(match &*self.0 {

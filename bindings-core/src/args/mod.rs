@@ -149,6 +149,10 @@ impl Args {
                 self.rest = options.into_iter();
                 return Ok(());
             }
+            Plain::Record(fields) if fields.is_empty() => {
+                self.rest = Vec::new().into_iter();
+                return Ok(());
+            }
             Plain::Record(fields) => fields,
             _ => return Ok(()),
         };

@@ -92,12 +92,12 @@ pub fn unpack(mut bytes: &[u8], object: impl Fn(u64) -> Object) -> Result<Vec<Pl
 }
 
 /// Reads a call: the name of its operation, and then its arguments.
-pub(crate) fn unpack_call(bytes: &[u8], object: impl Fn(u64) -> Object) -> Result<(String, Vec<Plain>)> {
-    let mut values = unpack(bytes, object)?.into_iter();
-    match values.next() {
-        Some(Plain::Text(op)) => Ok((op.into_owned(), values.collect())),
-        _ => Err(Error::internal("a call begins with the name of its operation")),
-    }
+pub(crate) fn unpack_call(bytes: &[u8], object: impl Fn(u64) -> Object) -> Result<(&str, Vec<Plain>)> {
+    let Some(mut rest) = bytes.strip_prefix(&[layout::TEXT]) else {
+        return Err(Error::internal("a call begins with the name of its operation"));
+    };
+    let op = str::from_utf8(take_bytes(&mut rest)?).map_err(|_| torn())?;
+    Ok((op, unpack(rest, object)?))
 }
 
 /// How deep lists are in lists at most.

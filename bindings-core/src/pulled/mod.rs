@@ -130,7 +130,7 @@ impl Border {
         let on = self.objects.get(on)?;
         let (op, args) = packed::unpack_call(request, |number| self.objects.get(number).unwrap_or_default())?;
         let queue = self.queue.clone();
-        Ok(submit(&on, &op, args, move |result| queue.done(call, result)))
+        Ok(submit(&on, op, args, move |result| queue.done(call, result)))
     }
 
     /// Writes an answer, or the notice that it is large, and returns the length of what it has written.

@@ -20,7 +20,7 @@ use tokio::runtime::{Builder, Handle, Runtime};
 use crate::system::{after_fork, block_broken_pipes};
 use woken::Woken;
 
-pub(crate) use woken::Polled;
+pub(crate) use woken::{Polled, WakeLanguage, wake_after_round};
 
 /// Counts the forks between the first process and this one.
 static FORKS: AtomicU64 = AtomicU64::new(0);

@@ -59,6 +59,8 @@ class _Call:
     given: Any = None
     #: The context variables as they were when its handler failed.
     failure_context: Context | None = None
+    #: What its `def` handler has returned and what it has raised, if the event loop has to go on with that.
+    outcome: tuple[Any, BaseException | None] | None = None
 
     def tell(self, level: Level) -> None:
         """Each level cancels it only once: a second time would interrupt its `finally` blocks."""
@@ -158,22 +160,28 @@ class Handlers(Generic[V]):
         self._ask, self._codec = handle._ask, codec
         #: The same for the event loop that calls handlers, which never waits within a call.
         self._turns = Handle(handle, waits=False)._ask
-        #: Each with whether it runs on the event loop.
-        self._handlers = {
-            kind: (handler, any(map(inspect.iscoroutinefunction, (handler, type(handler).__call__))))
+        self._handlers = dict(handlers)
+        #: The kinds whose handlers are `def` functions.
+        self._thread_kinds = {
+            kind
             for kind, handler in handlers.items()
+            if not any(map(inspect.iscoroutinefunction, (handler, type(handler).__call__)))
         }
         # As many threads as are needed: the core says how much is worked on at once.
         self._threads = ThreadPoolExecutor(100_000, "ponos-serve")
         self._running: dict[int, _Call] = {}
         #: How calls have ended: each with its number, its result, and what is said of its failure.
         self._ended: list[Any] = []
+        #: The calls that threads work on. Whoever takes one out has to end it.
+        self._in_threads: dict[int, _Call] = {}
         self._news, self._over = asyncio.Event(), False
         self._is_closing = False
 
     async def _run(self) -> None:
         """Hands in what handlers have done, and begins what is there for them, until the end."""
         self._pump_cancels = getattr(asyncio.current_task(), "cancelling", lambda: 0)  # from Python 3.11 on
+        self._loop = asyncio.get_running_loop()
+        self._context = copy_context()
         waits: asyncio.Future[None] | None = None
         calls: deque[tuple[int, Any]] = deque()
         rounds = asyncio.create_task(self._run_rounds())
@@ -186,6 +194,10 @@ class Handlers(Generic[V]):
                 for number, level, _ in ends:
                     if call := self._running.get(number):
                         call.tell(level)
+                if self._thread_kinds:
+                    calls = deque(each for each in calls if not self._start_in_thread(*each))
+                    if len(begins) == BATCH:
+                        await asyncio.sleep(0)
                 while calls:
                     # Handlers that need not wait share a task, which costs more than most of them.
                     for _ in range(min(1 + 2 * (len(self._running) - len(calls)), len(calls))):
@@ -193,15 +205,14 @@ class Handlers(Generic[V]):
                     await asyncio.sleep(0)  # they begin, and many are done by then
                     # Nothing is left to one that had to wait: it keeps its task for itself.
                     calls = deque(calls.popleft() for _ in range(len(calls)))
-                if begins or self._ended:
+                if len(begins) == BATCH or self._ended:
                     continue
                 if waits is None or waits.done():
                     pending = self._turns(f"{self._of}.wait")
                     if not isinstance(pending, Pending):
                         continue
                     waits = pending.future
-                    waits.add_done_callback(lambda waits: waits.cancelled() or waits.exception())
-                    waits.add_done_callback(lambda _: self._news.set())
+                    waits.add_done_callback(self._note_news)
                 await self._news.wait()
         except ClosedError:
             pass  # the process is ending
@@ -213,7 +224,15 @@ class Handlers(Generic[V]):
             with suppress(RuntimeError):  # the event loop is closed
                 rounds.cancel()
             self._threads.shutdown(wait=False)
+            for number in list(self._in_threads):
+                if self._in_threads.pop(number, None):
+                    self._end(number, [number, None, CANCELLED])
             self._give_back(calls)
+
+    def _note_news(self, waits: asyncio.Future[None]) -> None:
+        if not waits.cancelled():
+            waits.exception()  # the next turn raises it
+        self._news.set()
 
     async def _run_rounds(self) -> None:
         """Tells the core when the handlers have acted on what they have got."""
@@ -266,14 +285,13 @@ class Handlers(Generic[V]):
                 before = copy_context()
                 end: Any = [number, None, CANCELLED]
                 try:
-                    handler, on_loop = self._handlers[given.kind]
-                    if call.level not in GO_ON:  # it was told to end before its first step
-                        continue
-                    if on_loop:
+                    if call.outcome is None:
+                        if call.level not in GO_ON:  # it was told to end before its first step
+                            continue
                         call.task = task
-                        out = await handler(given)
+                        out = await self._handlers[given.kind](given)
                     else:
-                        out, failure = await self._in_thread(call, handler, self._for_thread(given))
+                        out, failure = call.outcome
                         if failure is not None:
                             raise failure
                         if inspect.isawaitable(out):
@@ -281,7 +299,7 @@ class Handlers(Generic[V]):
                             if call.level not in GO_ON:
                                 task.cancel()
                             out = await out
-                    end = number if self._codec is None or out is None else self._result(number, given, out)
+                    end = self._result(number, given, out)
                 except BaseException as error:
                     if call.task and is_from_signal(error):
                         raise
@@ -313,7 +331,9 @@ class Handlers(Generic[V]):
         return not self._has_compensated(given, described(error))
 
     def _result(self, number: int, job: Any, out: object) -> Any:
-        """The end of a call that has returned something. Its work is done, so it must not run again."""
+        """The end of a call that has returned. Its work is done, so it must not run again."""
+        if self._codec is None or out is None:
+            return number
         try:
             data = self._codec.encode_result(out)
             return [number, b"".join([data.encode() if isinstance(data, str) else data])]
@@ -322,14 +342,18 @@ class Handlers(Generic[V]):
             _log.exception("the result of %s %s cannot be encoded", job.kind, job.id)
             return number
 
-    def _end(self, number: int, end: Any) -> None:
+    def _forget(self, number: int) -> None:
         call = self._running.pop(number)
         call.task = None  # which may go on with another handler
         call.failure_context = None  # which refers to the call
+        call.outcome = None
         if self._job is None:
             call.given = None  # an event that is done counts as lost, but its handler was not stopped
         elif call.given._run is not None:
             call.given._run.errors.clear()  # their tracebacks refer to the job
+
+    def _end(self, number: int, end: Any) -> None:
+        self._forget(number)
         self._ended.append(end)
         self._news.set()
         if self._over:  # the event loop is ending
@@ -340,23 +364,53 @@ class Handlers(Generic[V]):
         if self._job is not None:
             call.given._ask("job.set_timed", is_timed)
 
-    def _in_thread(self, call: _Call, handler: Handler, given: Any) -> asyncio.Future[tuple[Any, Any]]:
-        """What a `def` handler returns, and what it raises: a future cannot carry every exception."""
-
-        def outcome() -> tuple[Any, BaseException | None]:
-            try:
-                self._set_timed(call, True)
-                if self._job is not None:
-                    given._run = call.given._run = Run.on_this_thread()
-                return handler(given), None
-            except BaseException as error:  # noqa: BLE001 (it is raised again on the event loop)
-                keep_failure_context()
-                return None, error
-
+    def _start_in_thread(self, number: int, given: Any) -> bool:
+        """Returns whether the call is that of a `def` handler, which needs no task of the event loop."""
+        call = self._running[number]
+        if given.kind not in self._thread_kinds or call.level not in GO_ON:
+            return False
         call.in_thread = True
         self._set_timed(call, False)
+        self._in_threads[number] = call
         try:
-            return asyncio.get_running_loop().run_in_executor(self._threads, copy_context().run, outcome)
-        except RuntimeError as error:  # the interpreter is ending, and runs no more threads
+            self._threads.submit(self._context.copy().run, self._run_in_thread, number, call)
+        except RuntimeError:  # the interpreter is ending, and runs no more threads
             self._close()
-            raise asyncio.CancelledError from error
+            if self._in_threads.pop(number, None):
+                self._end(number, [number, None, CANCELLED])
+        return True
+
+    def _run_in_thread(self, number: int, call: _Call) -> None:
+        """Calls a `def` handler. The success of a task goes to the core from here, and all else through the event loop."""
+        if number not in self._in_threads:
+            return
+        _current.set(call)
+        try:
+            given = self._for_thread(call.given)
+            self._set_timed(call, True)
+            if self._job is not None:
+                given._run = call.given._run = Run.on_this_thread()
+            out = self._handlers[given.kind](given)
+            if self._job is not None and (out is None or not inspect.isawaitable(out)):
+                self._finish_from_thread(number, self._result(number, call.given, out))
+                return
+            call.outcome = out, None
+        except BaseException as error:  # noqa: BLE001 (it is raised again on the event loop)
+            keep_failure_context()
+            call.outcome = None, error
+        with suppress(RuntimeError):  # the event loop is closed
+            self._loop.call_soon_threadsafe(self._resume_on_loop, number, context=self._context.copy())
+
+    def _finish_from_thread(self, number: int, end: Any) -> None:
+        if self._in_threads.pop(number, None):
+            self._forget(number)
+            self._ask("worker.finish", [end])
+
+    def _resume_on_loop(self, number: int) -> None:
+        if call := self._in_threads.get(number):
+            self._loop.create_task(self._resume(number, call))
+
+    async def _resume(self, number: int, call: _Call) -> None:
+        # Taken only here, because a task that is cancelled before its start runs no code.
+        if self._in_threads.pop(number, None):
+            await self._call(deque([(number, call.given)]))

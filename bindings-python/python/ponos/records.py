@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "752e592759a303d0"
+SCHEMA = "c33559a3dc819101"
 
 
 class Announcement(Data, Generic[V]):

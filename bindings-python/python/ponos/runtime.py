@@ -130,7 +130,7 @@ class Handled(Handlers[T]):
 
     async def _until(self, op: str) -> None:
         """Asks the core, and waits until no handler is called any more."""
-        if any(call.task is asyncio.current_task() for call in self._running.values()):
+        if any(call.task is asyncio.current_task() for call in self._running.copy().values()):
             raise InvalidError("a handler cannot wait for the end of what calls it: another task can")
         await do(self._ask, op)
         await asyncio.wait([self._pump])

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Awaitable, Callable, Coroutine, Mapping
+from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from functools import cached_property
 from inspect import Parameter, Signature
 from types import GenericAlias, SimpleNamespace, UnionType
@@ -37,6 +37,10 @@ class Arguments:
         #: Whether it gets the job before its arguments.
         self.takes_job = is_job or (is_open and first is not None and first.name == "job")
         self._signature = signature.replace(parameters=others) if self.takes_job else signature
+        own = self._signature.parameters
+        is_plain = all(each.kind is Parameter.POSITIONAL_OR_KEYWORD for each in own.values())
+        #: The names of its parameters, if all are ordinary. A call with all of them needs no `Signature.bind`, which is slow.
+        self._plain_names = dict(own).keys() if is_plain else None
         values = get_args(hint)[0] if is_job and _is_job(get_origin(hint)) else Any
         declared = self._declared(values, "a value of the job")
         #: The `V` of its `Job[V]`, unless that is plain JSON.
@@ -77,6 +81,11 @@ class Arguments:
 
     def payload(self, args: tuple[Any, ...], named: Mapping[str, Any]) -> dict[str, Any]:
         """The payload of a call; a `TypeError` if the function does not take these arguments, or one would arrive changed."""
+        if self._plain_names is not None and len(args) == len(self._plain_names) and not named:
+            return {
+                name: self._types[name].write(value)
+                for name, value in zip(self._plain_names, args, strict=True)
+            }
         payload: dict[str, Any] = {}
         for name, value in self._signature.bind(*args, **named).arguments.items():
             written = self._types[name].write(value)
@@ -84,8 +93,10 @@ class Arguments:
             payload |= written if is_spread else {name: written}
         return payload
 
-    def call(self, payload: object) -> inspect.BoundArguments:
-        """The call of a payload; a `TypeError` or another error if it does not fit."""
+    def call(self, payload: object) -> tuple[Sequence[Any], Mapping[str, Any]]:
+        """The positional and the named arguments of a payload; a `TypeError` or another error if it does not fit."""
+        if isinstance(payload, dict) and payload.keys() == self._plain_names:
+            return [declared.read(payload[name]) for name, declared in self._types.items()], {}
         if isinstance(payload, list):
             bound = self._signature.bind(*payload)
         elif isinstance(payload, dict) or payload is None:
@@ -96,7 +107,7 @@ class Arguments:
         for name, value in bound.arguments.items():
             written = list(value) if isinstance(value, tuple) else value  # `bind` makes a tuple of `*args`
             bound.arguments[name] = self._types[name].read(written)
-        return bound
+        return bound.args, bound.kwargs
 
     def _split(self, named: dict[str, Any]) -> tuple[list[Any], dict[str, Any]]:
         """Takes out those that can be given by position, up to the first that is missing."""

@@ -342,11 +342,11 @@ def handler_of(function: Callable[..., Any], arguments: Arguments) -> Callable[[
         if arguments.is_handler:
             return function(given)
         try:
-            call = arguments.call(job.payload)
+            args, named = arguments.call(job.payload)
         except (TypeError, InvalidError) as error:  # a worker of another release may be able to read it
             job.decline(f"its payload does not fit the function: {str(error)[:1_000]!a}")
             return None
-        return function(*[given][: arguments.takes_job], *call.args, **call.kwargs)
+        return function(*[given][: arguments.takes_job], *args, **named)
 
     def result(job: Any, value: object) -> Any:
         try:
