@@ -8,9 +8,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use ponos::stream::{Message, PublishOptions, ReaderOptions, Start, StreamOptions};
+use ponos::stream::{Message, PublishOptions, ReaderOptions, SinkOptions, Start, StreamOptions};
 use ponos::{Bytes, Ponos, Result};
-use ponos_test_support::{Proxy, RedisServer, Spent, soon, until};
+use ponos_test_support::{Proxy, RedisServer, Spent, patient, soon, until};
 
 /// The commands that the server has run since it was asked last, those of scripts as well.
 fn ran(server: &RedisServer) -> BTreeSet<String> {
@@ -248,5 +248,25 @@ async fn a_trimmed_stream_counts_the_bytes_that_it_contains() -> Result<()> {
         sizes.push(stream.info().await?.map(|info| (info.len, info.bytes)));
     }
     assert_eq!(sizes[0], sizes[1]);
+    assert_eq!(sizes[0], sizes[2]);
+    Ok(())
+}
+
+#[tokio::test]
+async fn the_fast_path_of_a_publish_trims_nothing_that_a_group_needs() -> Result<()> {
+    let server = RedisServer::start();
+    let client = Ponos::open(&patient(&server.url())).await?;
+    let stream = client.stream_with("s", StreamOptions::default().max_len(3)).await?;
+    let length_after_publish = async || {
+        stream.publish("t", "v").await?;
+        stream.info().await.map(|info| info.unwrap().len)
+    };
+    for wanted in [1, 2, 3, 3] {
+        assert_eq!(length_after_publish().await?, wanted);
+    }
+    stream.sink_with("late", SinkOptions::default().from(Start::End)).await?.close().await?;
+    for wanted in [3, 3, 3, 4, 5] {
+        assert_eq!(length_after_publish().await?, wanted);
+    }
     Ok(())
 }
