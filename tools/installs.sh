@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Installs Ponos as users do, in empty folders outside the checkout, and runs the README's program.
+# Installs Ponos as users do, in empty folders outside the checkout, and runs the program of docs/install.md.
 # Each call runs one of its functions after tools/release.sh, for a stage of `make test-full ONLY=installs`.
-# The commands are those of the README's table, from a git URL and from a built package. The repository is a copy of this tree as it is now.
+# The commands are those of the page's table, from a git URL and from a built package. The repository is a copy of this tree as it is now.
 # PONOS_PROFILE is the profile of the packages and of pip's build from git: `dist`, or `dev` to try it sooner.
 # The other builds from source are not optimised: they compile the same core, and each would take minutes.
 set -euo pipefail
@@ -14,7 +14,7 @@ scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 export PONOS=$scratch/ponos
 
-# The files that git has or would add, so nothing that was built; the packages lie where the README says.
+# The files that git has or would add, so nothing that was built; the packages lie where the page says.
 snapshot() {
     mkdir -p "$PONOS/target"
     git ls-files --cached --others --exclude-standard | sort | comm -23 - <(git ls-files --deleted | sort) | tar -cf - -T - | tar -xf - -C "$PONOS"
@@ -24,19 +24,19 @@ snapshot() {
     ln -s "$root/target/packages" "$PONOS/target/packages"
 }
 
-# commands LANGUAGE git|package: those of a cell of the README's table, one a line.
+# commands LANGUAGE git|package: those of a cell of the page's table, one a line.
 commands() {
     local column=3
     [ "$2" = git ] || column=4
     # shellcheck disable=SC2016 # the backticks are Markdown's
-    grep -i "^| $1 ≥" "$root/README.md" | cut -d '|' -f "$column" | grep -o '`[^`]*`' | tr -d '`'
+    grep -i "^| $1 ≥" "$root/docs/install.md" | cut -d '|' -f "$column" | grep -o '`[^`]*`' | tr -d '`'
 }
 
 # What a user has before Ponos: an empty project with the program in it.
 project_python() {
     python3 -m venv venv
     PATH=$PWD/venv/bin:$PATH
-    block README.md python >main.py
+    block docs/install.md python >main.py
     program=(python main.py)
 }
 
@@ -47,7 +47,7 @@ project_node() {
 }
 
 project_go() {
-    # A cache of its own, or the module of an earlier install would be found there. The README sets git's global options.
+    # A cache of its own, or the module of an earlier install would be found there. The page sets git's global options.
     export GOMODCACHE=$PWD.modules GOFLAGS=-modcacherw GIT_CONFIG_GLOBAL=$PWD.gitconfig GIT_ALLOW_PROTOCOL=file
     go mod init user
     cp "$root/docs/programs/first/main.go" main.go
@@ -55,7 +55,7 @@ project_go() {
 }
 
 project_kotlin() {
-    # The repository of the tests has the compiler already; the jar has to come from the README's command.
+    # The repository of the tests has the compiler already; the jar has to come from the page's command.
     export MAVEN_OPTS=-Dmaven.repo.local=$root/target/maven
     rm -rf "$root/target/maven/io/github/ponos-dev" "$root/target/installed/kotlin/first"
     mkdir src
@@ -85,9 +85,9 @@ enter() {
     "project_$1"
 }
 
-prints_what_the_readme_says() {
+prints_what_the_page_says() {
     "${program[@]}" >printed
-    block README.md text | diff - printed
+    block docs/install.md text | diff - printed
 }
 
 # installs LANGUAGE git|package
@@ -95,18 +95,18 @@ installs() {
     local lines
     mapfile -t lines < <(commands "$1" "$2")
     if [ ${#lines[@]} -lt 1 ] || [ ${#lines[@]} -gt 2 ]; then
-        echo "the README has ${#lines[@]} commands for this, not one or two" >&2
+        echo "the page has ${#lines[@]} commands for this, not one or two" >&2
         return 1
     fi
     enter "$1" "$1-$2"
     printf '%s\n' "${lines[@]}" | bash -ex
-    prints_what_the_readme_says
+    prints_what_the_page_says
 }
 
 sdist() {
     enter python python-sdist
     pip install "$PONOS"/target/packages/ponos-[0-9]*.tar.gz
-    prints_what_the_readme_says
+    prints_what_the_page_says
 }
 
 # Without a library the linker says what to run, and that helps.
@@ -119,7 +119,7 @@ go_from_source() {
     fi
     grep tools/go-library.sh errors || { cat errors && false; }
     "$PONOS/tools/go-library.sh"
-    prints_what_the_readme_says
+    prints_what_the_page_says
 }
 
 snapshot

@@ -11,7 +11,7 @@ source tools/packaging/cross.sh
 languages_of "$@"
 platform_of "${2:-}"
 if [ "$platform" = other ]; then
-    echo "package: there are no packages for $triple. Install from git as the README says; for Go, run tools/go-library.sh" >&2
+    echo "package: there are no packages for $triple. Install from git as docs/install.md says; for Go, run tools/go-library.sh" >&2
     exit 2
 fi
 if [ "$platform" = windows-x64 ]; then

@@ -44,7 +44,7 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes redis-server
       - if: runner.os == 'macOS'
         run: brew install bash redis # tools/installs.sh needs a newer bash than Apple's
-      - name: Build the packages, install them as the README says, and run its program
+      - name: Build the packages, install them as docs/install.md says, and run its program
         run: |
           PONOS_TRIAL=1 tools/release.sh
           for language in go python node kotlin rust; do tools/installs.sh installs "$language" package; done

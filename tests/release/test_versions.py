@@ -17,7 +17,7 @@ PLACES = {
     "bindings-go/otelponos/go.mod": GO_MODULE,
     "tests/drivers/go/go.mod": GO_MODULE,
     "tests/monitoring/go/go.mod": GO_MODULE,
-    "README.md": rf"ponos-{NUMBER}",
+    "docs/install.md": rf"ponos-{NUMBER}",
     "CHANGELOG.md": rf"\A# [^#]*## {NUMBER}",
 }
 

@@ -53,7 +53,7 @@ platform_of() {
         ;;
     other)
         if [ -n "$1" ]; then
-            echo "unknown TARGET '$1': use linux-x64, linux-arm64, linux-x64-musl, macos-arm64 or windows-x64. On another Unix, install from source; see the README" >&2
+            echo "unknown TARGET '$1': use linux-x64, linux-arm64, linux-x64-musl, macos-arm64 or windows-x64. On another Unix, install from source; see docs/install.md" >&2
             exit 2
         fi
         triple=$host
