@@ -43,6 +43,13 @@ test_gevent_and_sentry() {
     "$place/bin/pytest" -p no:cacheprovider tests/frameworks/on_gevent.py tests/frameworks/on_sentry.py
 }
 
+test_celery() {
+    local place=$frameworks/celery
+    python3 -m venv --clear "$place"
+    "$place/bin/pip" install --quiet target/packages/*.whl -r tools/requirements/pytest.txt 'celery[redis]==5.*'
+    "$place/bin/pytest" -p no:cacheprovider tests/frameworks/on_celery.py
+}
+
 test_nestjs() { test_python tests/frameworks/on_nestjs.py; }
 
 test_jvm_builds() {

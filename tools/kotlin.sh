@@ -103,7 +103,7 @@ extract_programs() {
         printf '@file:JvmName("Main") package %s; ' "$name" | cat - "$file" >"$1/$name.kt"
     done
     awk -v folder="$1" '
-        FILENAME == "docs/frameworks.md" || FILENAME == "docs/transactions.md" { next }
+        FILENAME == "docs/transactions.md" { next }
         /^ *```$/ { file = "" }
         file { print >file }
         /^ *```kotlin$/ {

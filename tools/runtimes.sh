@@ -80,7 +80,6 @@ counts() {
     redis=$(free_port) port=$(free_port)
     "${PONOS_REDIS_SERVER:-redis-server}" --port "$redis" --bind 127.0.0.1 --save '' >/dev/null &
     trap 'kill $(jobs -p) 2>/dev/null || true' EXIT
-    sed -i "s#redis://localhost:[0-9]*#redis://localhost:$redis#" "$place"/*.py
     (cd "$place" && PONOS_URL=redis://localhost:$redis exec "${@//PORT/$port}") &
     server=$!
     answers "$port" "$path" 1

@@ -40,7 +40,7 @@ def test_the_numbers_of_the_manifests_fit_together():
 
 
 @contextlib.contextmanager
-def worker_pod(folder, redis):
+def worker_pod(folder, url):
     """The worker's process, and a function that passes its probes."""
     (folder / "tasks.py").write_text(block("docs/kubernetes-workers.md", "python", "# tasks.py") + HELD)
     port = free_port()
@@ -52,15 +52,15 @@ def worker_pod(folder, redis):
             text = request(f"http://127.0.0.1:{port}{asked['path']}")
         return text
 
-    with running(command(WORKER, port), folder, PONOS_URL=redis.patient_url) as process:
+    with running(command(WORKER, port), folder, PONOS_URL=url) as process:
         until(lambda: is_listening(process, port))
         yield process, probe
 
 
-def test_a_worker_passes_its_probes_while_it_drains(own_redis, tmp_path):
+def test_a_worker_passes_its_probes_while_it_drains(engine_url, tmp_path):
     with (
-        worker_pod(tmp_path, own_redis) as (process, probe),
-        ponos.sync.open(own_redis.patient_url) as client,
+        worker_pod(tmp_path, engine_url) as (process, probe),
+        ponos.sync.open(engine_url) as client,
     ):
         pool = client.pool("mails", codec=ponos.json)
         assert pool.enqueue("send", {"to": "ann"}).result(timeout=HANG_SECONDS) == "sent to ann"
@@ -76,7 +76,7 @@ def test_a_worker_passes_its_probes_while_it_drains(own_redis, tmp_path):
 
 
 def test_a_worker_passes_its_probes_while_redis_is_down(own_redis, tmp_path):
-    with worker_pod(tmp_path, own_redis) as (_, probe):
+    with worker_pod(tmp_path, own_redis.patient_url) as (_, probe):
         with ponos.sync.open(own_redis.patient_url) as client:
             until(client.pool("mails", codec=ponos.json).workers)
         own_redis.kill()

@@ -6,18 +6,10 @@ import pytest
 from ponos_testing.pages import blocks
 from ponos_testing.paths import ROOT
 
-SHOWN = [
-    ("docs/frameworks.md", "ts", "examples/nestjs/src/*.ts"),
-    ("docs/frameworks.md", "kotlin", "examples/spring-boot/src/main/kotlin/*.kt"),
-    ("docs/kubernetes-workers.md", "yaml", "examples/kubernetes/*.yaml"),
-]
 
-
-@pytest.mark.parametrize(("page", "language", "pattern"), SHOWN)
-def test_each_block_is_a_file_of_an_example(page, language, pattern):
-    shown = set(blocks(page, language))
-    assert shown
-    assert shown <= {file.read_text() for file in ROOT.glob(pattern)}
+def test_the_guide_shows_the_manifest_of_the_example():
+    manifest = (ROOT / "examples/kubernetes/worker.yaml").read_text()
+    assert blocks("docs/kubernetes-workers.md", "yaml") == [manifest]
 
 
 @pytest.mark.parametrize("file", ["pom.xml", "build.gradle.kts"])

@@ -11,6 +11,7 @@ import urllib.request
 import pytest
 from ponos_testing.paths import ROOT
 from ponos_testing.ports import free_port
+from ponos_testing.postgres import Postgres
 from ponos_testing.programs import search_path
 from ponos_testing.waiting import until_passes
 
@@ -25,12 +26,25 @@ def ports():
     return {port: str(free_port()) for port in PORTS}
 
 
-def page_in(language, ports):
-    """The page with only the tabs of this language."""
+@pytest.fixture(params=["Postgres", "Redis"])
+def server(request, monkeypatch):
+    """The page starts Redis itself, and expects a running Postgres."""
+    if request.param == "Redis":
+        yield request.param
+        return
+    with Postgres() as postgres:
+        monkeypatch.setenv("PGPORT", str(postgres.port))
+        monkeypatch.setenv("PGUSER", "ponos")
+        monkeypatch.setenv("PATH", f"{os.environ['PATH']}{os.pathsep}{postgres.bin}")
+        yield request.param
+
+
+def page_in(language, server, ports):
+    """The page with only the tabs of this language and this server."""
 
     def own_tab(region):
         parts = re.split(r"(?m)^\*\*(\w+)\*\*$", region[1])
-        return parts[parts.index(language) + 1]
+        return parts[parts.index(language if language in parts else server) + 1]
 
     page = (ROOT / "docs/tutorial.md").read_text()
     page = re.sub(r"(?s)<!-- tabs -->(.*?)<!-- /tabs -->", own_tab, page)
@@ -118,11 +132,11 @@ def type_check(language, folder):
 
 
 @pytest.mark.parametrize("language", ["Python", "TypeScript"])
-def test_each_step_does_what_the_page_says(language, ports, tmp_path, request):
-    page = page_in(language, ports)
+def test_each_step_does_what_the_page_says(language, server, ports, tmp_path, request):
+    page = page_in(language, server, ports)
     reader = Reader(tmp_path)
     request.addfinalizer(reader.close)
-    on_sqlite, on_redis = page.split(STOP_ALL)
+    on_sqlite, on_server = page.split(STOP_ALL)
 
     reader.read(on_sqlite)
     assert reader.busy_terminals() == ["2", "3", "4"]
@@ -134,6 +148,6 @@ def test_each_step_does_what_the_page_says(language, ports, tmp_path, request):
     for terminal in reader.busy_terminals():
         reader.stop(terminal)
     assert (tmp_path / "signups.db").exists()
-    reader.read(on_redis)
-    assert reader.busy_terminals() == ["2", "3", "4"]
+    reader.read(on_server)
+    assert reader.busy_terminals() == (["2", "3", "4"] if server == "Redis" else ["2", "3"])
     subprocess.run(type_check(language, tmp_path), cwd=tmp_path, check=True)

@@ -15,7 +15,7 @@ tutorial = runpy.run_path(ROOT / "tests/manual/test_tutorial.py")
 @pytest.mark.parametrize(("language", "runtime"), [("Python", "python"), ("TypeScript", "node")])
 def test_each_step_does_what_the_page_says(language, runtime, tmp_path, request):
     ports = {port: str(free_port()) for port in tutorial["PORTS"]}
-    _, after_install = tutorial["page_in"](language, ports).split("## 2. ")
+    _, after_install = tutorial["page_in"](language, "Redis", ports).split("## 2. ")
     # The runner of `--test` opens its pipes before wine/pipes.cjs is loaded. A test file also runs without it.
     on_sqlite, on_redis = after_install.replace(" --test ", " ").split(tutorial["STOP_ALL"])
     reader = tutorial["Reader"](tmp_path)

@@ -44,6 +44,7 @@ markdown_extensions:
 
 nav:
   - Home: index.md
+  - Installing: install.md
   - Tutorial: tutorial.md
   - Guides:
       - Worker pools:
@@ -124,6 +125,7 @@ nav:
       - comparison.md
       - benchmarks.md
       - coming-from.md
+      - celery.md
       - changelog.md
       - security.md
   - Internals:
