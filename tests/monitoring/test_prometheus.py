@@ -80,7 +80,7 @@ def test_an_incident_raises_alerts_and_the_commands_of_the_manual_cure_it(promet
     prometheus.until('absent(ALERTS{alertname=~"PonosDisconnected|PonosRingStuck"})')
 
     (tmp_path / "mended").touch()
-    steps = MANUAL.partition("## From an alert to the cure")[2].split("```")[1]
+    steps = MANUAL.partition("## From an alert to the fix")[2].split("```")[1]
     for line in re.findall(r"(?m)^ponos (.*)", steps):
         run(PONOS_COMMAND, *shlex.split(line, comments=True), "--url", redis.url)
     prometheus.until('absent(ALERTS{alertname="PonosDeadTasks"}) and on () up{job="ponos"} == 1')
