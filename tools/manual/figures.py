@@ -4,6 +4,7 @@ import json
 import tomllib
 from functools import cache
 from pathlib import Path
+from statistics import median
 from typing import Any
 
 from pages import ROOT
@@ -16,9 +17,9 @@ NANOSECONDS = {"ns_per_op": 1, "mean_us": 1e3, "p50_us": 1e3, "p99_us": 1e3, "ms
 
 
 @cache
-def medians(part: str) -> dict[tuple[str, str, str], float]:
+def rounds(part: str) -> dict[tuple[str, str, str], list[float]]:
     figures = json.loads((ROOT / f"benches/results/{part}.json").read_text())["figures"]
-    return {(each["program"], each["bench"], each["figure"]): each["median"] for each in figures}
+    return {(each["program"], each["bench"], each["figure"]): each["all"] for each in figures}
 
 
 def rounded(number: float) -> str:
@@ -38,10 +39,13 @@ def with_unit(number: float, figure: str, unit: str) -> str:
     return f"{rounded(nanoseconds)} ns"
 
 
-def verdict(ours: float, theirs: float, figure: str) -> str:
-    advantage = ours / theirs if figure == RATE else theirs / ours
+def verdict(ours: list[float], theirs: list[float], figure: str) -> str:
+    """A difference within the spread of the rounds is noise."""
+    ratio = median(ours) / median(theirs)
+    advantage = ratio if figure == RATE else 1 / ratio
     factor = rounded(max(advantage, 1 / advantage))
-    if factor == "1":
+    do_rounds_overlap = min(ours) <= max(theirs) and min(theirs) <= max(ours)
+    if do_rounds_overlap or factor == "1":
         return "level"
     return f"{factor} times {'better' if advantage > 1 else 'worse'}"
 
@@ -49,12 +53,15 @@ def verdict(ours: float, theirs: float, figure: str) -> str:
 def line(row: dict[str, Any]) -> str:
     part, program, bench, figure = row["of"]
     unit = row.get("unit", "")
-    ours = medians(part)[program, bench, figure]
-    cells = [row["what"], engines(row), with_unit(ours, figure, unit)]
+    ours = rounds(part)[program, bench, figure]
+    cells = [row["what"], engines(row), with_unit(median(ours), figure, unit)]
     if "peer" in row:
         peer = row["peer"]
-        theirs = medians(part)[peer.get("program", program), peer.get("bench", bench), figure]
-        cells += [f"{with_unit(theirs, figure, unit)} ({peer['name']})", verdict(ours, theirs, figure)]
+        theirs = rounds(part)[peer.get("program", program), peer.get("bench", bench), figure]
+        cells += [
+            f"{with_unit(median(theirs), figure, unit)} ({peer['name']})",
+            verdict(ours, theirs, figure),
+        ]
     return f"| {' | '.join(cells)} |\n"
 
 
