@@ -16,7 +16,7 @@ use parking_lot::Mutex;
 use crate::order;
 
 /// How much processor time one simulated millisecond may take before the run is ended,
-const PATIENCE: Duration = Duration::from_secs(5);
+const PATIENCE: Duration = Duration::from_secs(15);
 /// and before the process is: nothing else ends a loop that lets no other task run.
 const LAST_PATIENCE: Duration = Duration::from_secs(20);
 /// How long the thread may sleep. A simulation waits for nothing outside, so that is a deadlock.
