@@ -16,7 +16,7 @@ use parking_lot::Mutex;
 use crate::order;
 
 /// How much processor time one simulated millisecond may take before the run is ended,
-const PATIENCE: Duration = Duration::from_secs(15);
+const MAX_STANDSTILL_CPU_TIME: Duration = Duration::from_secs(15);
 /// and before the process is: nothing else ends a loop that lets no other task run.
 const LAST_PATIENCE: Duration = Duration::from_secs(20);
 /// How long the thread may sleep. A simulation waits for nothing outside, so that is a deadlock.
@@ -94,7 +94,7 @@ impl Standstill {
         match sample.processor_time.saturating_sub(self.began) {
             _ if self.slept >= LONGEST_SLEEP => Verdict::Blocked,
             used if used >= LAST_PATIENCE => Verdict::NeverYields,
-            used if used >= PATIENCE => Verdict::Spins,
+            used if used >= MAX_STANDSTILL_CPU_TIME => Verdict::Spins,
             _ => Verdict::Runs,
         }
     }
@@ -174,6 +174,6 @@ mod tests {
             while !pulse.beat(0, Waker::noop()) {}
             Sample::read(&Sample::own_file())
         });
-        assert!(sample.expect("the thread runs").processor_time >= PATIENCE);
+        assert!(sample.expect("the thread runs").processor_time >= MAX_STANDSTILL_CPU_TIME);
     }
 }

@@ -172,7 +172,7 @@ class Handlers(Generic[V]):
         self._running: dict[int, _Call] = {}
         #: How calls have ended: each with its number, its result, and what is said of its failure.
         self._ended: list[Any] = []
-        #: The calls that threads work on. Whoever takes one out has to end it.
+        #: The running calls of `def` handlers. The thread that pops a call owns it, and reports its end.
         self._in_threads: dict[int, _Call] = {}
         self._news, self._over = asyncio.Event(), False
         self._is_closing = False
@@ -225,8 +225,7 @@ class Handlers(Generic[V]):
                 rounds.cancel()
             self._threads.shutdown(wait=False)
             for number in list(self._in_threads):
-                if self._in_threads.pop(number, None):
-                    self._end(number, [number, None, CANCELLED])
+                self._abandon_thread_call(number)
             self._give_back(calls)
 
     def _note_news(self, waits: asyncio.Future[None]) -> None:
@@ -376,8 +375,7 @@ class Handlers(Generic[V]):
             self._threads.submit(self._context.copy().run, self._run_in_thread, number, call)
         except RuntimeError:  # the interpreter is ending, and runs no more threads
             self._close()
-            if self._in_threads.pop(number, None):
-                self._end(number, [number, None, CANCELLED])
+            self._abandon_thread_call(number)
         return True
 
     def _run_in_thread(self, number: int, call: _Call) -> None:
@@ -405,6 +403,10 @@ class Handlers(Generic[V]):
         if self._in_threads.pop(number, None):
             self._forget(number)
             self._ask("worker.finish", [end])
+
+    def _abandon_thread_call(self, number: int) -> None:
+        if self._in_threads.pop(number, None):
+            self._end(number, [number, None, CANCELLED])
 
     def _resume_on_loop(self, number: int) -> None:
         if call := self._in_threads.get(number):

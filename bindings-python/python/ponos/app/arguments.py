@@ -37,10 +37,9 @@ class Arguments:
         #: Whether it gets the job before its arguments.
         self.takes_job = is_job or (is_open and first is not None and first.name == "job")
         self._signature = signature.replace(parameters=others) if self.takes_job else signature
-        own = self._signature.parameters
-        is_plain = all(each.kind is Parameter.POSITIONAL_OR_KEYWORD for each in own.values())
-        #: The names of its parameters, if all are ordinary. A call with all of them needs no `Signature.bind`, which is slow.
-        self._plain_names = dict(own).keys() if is_plain else None
+        kinds = {each.kind for each in self._signature.parameters.values()}
+        #: Whether all its parameters are ordinary. A call with all of them needs no `Signature.bind`, which is slow.
+        self._is_plain = kinds <= {Parameter.POSITIONAL_OR_KEYWORD}
         values = get_args(hint)[0] if is_job and _is_job(get_origin(hint)) else Any
         declared = self._declared(values, "a value of the job")
         #: The `V` of its `Job[V]`, unless that is plain JSON.
@@ -81,10 +80,9 @@ class Arguments:
 
     def payload(self, args: tuple[Any, ...], named: Mapping[str, Any]) -> dict[str, Any]:
         """The payload of a call; a `TypeError` if the function does not take these arguments, or one would arrive changed."""
-        if self._plain_names is not None and len(args) == len(self._plain_names) and not named:
+        if self._is_plain and len(args) == len(self._types) and not named:
             return {
-                name: self._types[name].write(value)
-                for name, value in zip(self._plain_names, args, strict=True)
+                name: self._types[name].write(value) for name, value in zip(self._types, args, strict=True)
             }
         payload: dict[str, Any] = {}
         for name, value in self._signature.bind(*args, **named).arguments.items():
@@ -95,7 +93,7 @@ class Arguments:
 
     def call(self, payload: object) -> tuple[Sequence[Any], Mapping[str, Any]]:
         """The positional and the named arguments of a payload; a `TypeError` or another error if it does not fit."""
-        if isinstance(payload, dict) and payload.keys() == self._plain_names:
+        if self._is_plain and isinstance(payload, dict) and payload.keys() == self._types.keys():
             return [declared.read(payload[name]) for name, declared in self._types.items()], {}
         if isinstance(payload, list):
             bound = self._signature.bind(*payload)

@@ -11,7 +11,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use ponos_base::lending::lone_calls::{KEPT, KEPT_IF_BLOCKING};
+use ponos_base::lending::lone_calls::{MAX_ANSWER_WAIT, MAX_BLOCKING_ANSWER_WAIT};
 use ponos_base::rt::take_blocking_permit;
 use ponos_base::time::{self, Instant};
 use ponos_base::url::Callers;
@@ -191,7 +191,7 @@ impl<F: BatchKind> Batcher<F> {
         // After a pause a caller is in no hurry: subscribers get the change first.
         self.call(next, alone && !close);
         if let Some(reading) = reading {
-            let patience = if is_blocking { KEPT_IF_BLOCKING } else { KEPT };
+            let patience = if is_blocking { MAX_BLOCKING_ANSWER_WAIT } else { MAX_ANSWER_WAIT };
             self.link.servers.lone_calls.kept(reading.until(patience, || !verdict.is_empty()));
         }
         let verdict = verdict.await.unwrap_or_else(|_| Err(closed_meanwhile()));

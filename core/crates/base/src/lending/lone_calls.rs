@@ -9,10 +9,10 @@ use crate::time::{self, Instant};
 use crate::url::Callers;
 
 /// The longest time that a call keeps its thread. The thread sleeps meanwhile.
-pub const KEPT: Duration = Duration::from_micros(250);
+pub const MAX_ANSWER_WAIT: Duration = Duration::from_micros(250);
 
 /// The same for a thread that has nothing else to do.
-pub const KEPT_IF_BLOCKING: Duration = Duration::from_millis(2);
+pub const MAX_BLOCKING_ANSWER_WAIT: Duration = Duration::from_millis(2);
 
 /// The first calls of a loop do not keep their thread, and nor does one in [`TURN`] later. Other callers show up then.
 const FIRST: u32 = 16;
@@ -29,7 +29,7 @@ pub struct LoneCalls {
     last: Mutex<Option<Instant>>,
     /// How many calls in a row were alone.
     alone: AtomicU32,
-    /// The number of calls in a row that did not get their answer within [`KEPT`].
+    /// The number of calls in a row that did not get their answer within [`MAX_ANSWER_WAIT`].
     misses: AtomicU32,
     /// How soon after the answer to the one before a call follows it closely.
     close: Duration,

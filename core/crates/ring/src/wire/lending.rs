@@ -15,7 +15,7 @@ use futures_util::future::BoxFuture;
 use futures_util::task::AtomicWaker;
 use parking_lot::Mutex;
 use ponos_base::lending::direct::{Direct, Loan, wait_for_any};
-use ponos_base::lending::lone_calls::KEPT;
+use ponos_base::lending::lone_calls::MAX_ANSWER_WAIT;
 use ponos_base::time;
 use tokio::runtime::Handle;
 
@@ -115,7 +115,7 @@ impl Borrower {
                     connection.owner.wake();
                     return;
                 }
-                None if !loans.is_empty() && wait_for_any(&loans, KEPT) => {}
+                None if !loans.is_empty() && wait_for_any(&loans, MAX_ANSWER_WAIT) => {}
                 None => return,
             }
         }
