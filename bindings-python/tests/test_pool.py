@@ -58,6 +58,29 @@ def test_a_def_task_ends_while_its_event_loop_is_blocked(run):
         run(story(client.pool("blocked", codec=ponos.json)))
 
 
+def test_a_def_handler_that_fails_after_its_worker_has_closed_is_logged(run, caplog):
+    started, may_fail = threading.Event(), threading.Event()
+    threads = []
+
+    def fail(job):
+        threads.append(threading.current_thread())
+        started.set()
+        may_fail.wait()
+        raise ValueError("a late failure")
+
+    async def story():
+        async with ponos.open("memory://") as client:
+            pool = await client.pool("late")
+            async with pool.work({"fail": fail}, grace=0):
+                await pool.enqueue("fail", b"")
+                await asyncio.to_thread(started.wait)
+            may_fail.set()
+            await asyncio.to_thread(threads[0].join)
+
+    run(story())
+    assert "ValueError: a late failure" in caplog.text
+
+
 def test_what_the_codec_cannot_write_is_a_failure(run):
     async def story():
         client = await ponos.open("memory://")

@@ -380,11 +380,12 @@ class Handlers(Generic[V]):
 
     def _run_in_thread(self, number: int, call: _Call) -> None:
         """Calls a `def` handler. The success of a task goes to the core from here, and all else through the event loop."""
+        given = call.given
         if number not in self._in_threads:
             return
         _current.set(call)
         try:
-            given = self._for_thread(call.given)
+            given = self._for_thread(given)
             self._set_timed(call, True)
             if self._job is not None:
                 given._run = call.given._run = Run.on_this_thread()
@@ -395,6 +396,10 @@ class Handlers(Generic[V]):
             call.outcome = out, None
         except BaseException as error:  # noqa: BLE001 (it is raised again on the event loop)
             keep_failure_context()
+            if number not in self._in_threads:  # abandoned, so the event loop does not log it
+                if isinstance(error, Exception) and not isinstance(error, (ClosedError, SuspendedError)):
+                    log_failure(given, error)
+                return
             call.outcome = None, error
         with suppress(RuntimeError):  # the event loop is closed
             self._loop.call_soon_threadsafe(self._resume_on_loop, number, context=self._context.copy())
