@@ -1,7 +1,6 @@
-"""The command `ponos worker`, on the program of docs/frameworks.md."""
+"""The command `ponos worker`."""
 
 import queue
-import re
 import select
 import signal
 import subprocess
@@ -12,12 +11,23 @@ from pathlib import Path
 import ponos
 import ponos.sync
 import pytest
-from ponos_testing.paths import ROOT
 
 pytestmark = pytest.mark.ci
 
 COMMAND = [str(Path(sys.executable).parent / "ponos"), "worker"]
-PROGRAM = re.search(r"(?s)```python\n(# tasks\.py.*?)```", (ROOT / "docs/frameworks.md").read_text())
+PROGRAM = """
+import ponos
+
+app = ponos.App("redis://localhost:6379", "mails", codec=ponos.json)
+
+@app.task
+async def send(job):
+    return f"sent to {job.payload}"
+
+@app.task("reports.print")
+def print_report(job):
+    return job.payload["day"]
+"""
 
 #: A handler that says that it runs, and waits; one that blocks its event loop; one that exits in a task of its own.
 SLOW = """
@@ -50,8 +60,7 @@ def start(start_on, server):
 @pytest.fixture
 def start_on(tmp_path):
     """Starts the command in a folder with the program, and waits until the worker runs."""
-    assert PROGRAM is not None
-    (tmp_path / "tasks.py").write_text(PROGRAM[1] + SLOW)
+    (tmp_path / "tasks.py").write_text(PROGRAM + SLOW)
     started = []
 
     def begin(server, *arguments):
@@ -159,7 +168,7 @@ def test_it_warns_of_time_limits_dead_letters_and_outages(start_on, start_server
     ],
 )
 def test_what_it_cannot_run_is_said_in_one_line(tmp_path, name, says):
-    (tmp_path / "tasks.py").write_text(PROGRAM[1])
+    (tmp_path / "tasks.py").write_text(PROGRAM)
     (tmp_path / "empty.py").write_text('import ponos\napp = ponos.App("memory://", "none")\n')
     done = subprocess.run(
         [*COMMAND, name], cwd=tmp_path, capture_output=True, text=True, timeout=30, check=False
