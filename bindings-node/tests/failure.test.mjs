@@ -93,6 +93,14 @@ test("the caller of a command hears that its result cannot be encoded", LIMIT, a
   await assert.rejects(store.execute("odd", "key", ""), /its result cannot be encoded/);
 });
 
+test("the handler of a command may return nothing", LIMIT, async (context) => {
+  const ring = await joinRing("ring://127.0.0.1:0?timeout=60s");
+  context.after(() => ring.close());
+  const store = await ring.store("s", { codec: json() });
+  await store.register({ quiet: () => {} });
+  assert.deepEqual(await store.execute("quiet", "key", 1), [undefined]);
+});
+
 test("an onError that fails ends nothing", LIMIT, async (context) => {
   const printed = context.mock.method(console, "error", format);
   for (const onError of [() => raise(unshowable), () => Promise.reject(revoked.proxy), "no function"])

@@ -165,6 +165,16 @@ export class Values<T> {
     return (this.results ?? this).decode(content);
   }
 
+  /** Decodes a result of `Store.execute`. A handler that returns nothing sends no bytes, which few codecs can read. */
+  decodeCommandResult(content: Content): T {
+    try {
+      return this.decode(content);
+    } catch (error) {
+      if (content.data.length > 0) throw error;
+      return undefined as T;
+    }
+  }
+
   encode(value: T): Uint8Array | string {
     const { name, text } = this.codec;
     let data: unknown;

@@ -236,7 +236,7 @@ export class Store<T> extends Named<T> {
   async execute(name: string, key: string, payload: T, options?: Options.ExecuteOptions): Promise<T[]> {
     return (
       await call<Content[]>(this[NATIVE], "store.execute", [name, key, this[VALUES].encode(payload)], options)
-    ).map((each) => this[VALUES].decode(each));
+    ).map((each) => this[VALUES].decodeCommandResult(each));
   }
 
   /**

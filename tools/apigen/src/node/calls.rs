@@ -215,8 +215,11 @@ fn method(
     }
     let (returned, body) = answer(surface, result, &asked)
         .ok_or_else(|| format!("Node has no form for {result}: teach tools/apigen/src/node/calls.rs"))?;
-    let body =
-        if operation.marks.has("from_handler") { body.replace(".decode(", ".decodeResult(") } else { body };
+    let body = match operation.marks.has("from_handler") {
+        true => body.replace(".decode(", ".decodeResult("),
+        false if operation.id == "store.execute" => body.replace(".decode(", ".decodeCommandResult("),
+        false => body,
+    };
     let simple =
         ["T", "T | undefined", "boolean", "number", "bigint", "string", "Date"].contains(&returned.as_str());
     let simple = simple || ["Headers", "Option<CancelLevel>", "Option<Duration>"].contains(&result.as_str());
