@@ -57,7 +57,7 @@ def main() -> None:
     round_count = parser.parse_args().rounds
     with (
         tempfile.TemporaryDirectory() as folder,
-        servers.redis(fsync=False) as redis,
+        servers.redis() as redis,
         servers.postgres() as postgres,
     ):
         for url in ("memory://", f"sqlite://{folder}/ponos.db", redis, postgres):

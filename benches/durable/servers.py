@@ -24,13 +24,11 @@ DATA = "/var/tmp"
 
 
 @contextmanager
-def redis(fsync: bool) -> Iterator[str]:
-    """Its URL. With `fsync` it flushes each write before it answers; otherwise it writes nothing to disk."""
+def redis() -> Iterator[str]:
+    """The URL of a server that writes nothing to disk."""
     port = _free_port()
     command = [_program(os.environ.get("PONOS_REDIS_SERVER", "redis-server"))]
     command += ["--bind", HOST, "--port", str(port), "--save", ""]
-    if fsync:
-        command += ["--appendonly", "yes", "--appendfsync", "always"]
     with TemporaryDirectory(dir=DATA) as folder, _running(command, folder, partial(_listens, port)):
         yield f"redis://{HOST}:{port}"
 

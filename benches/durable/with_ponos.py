@@ -1,4 +1,4 @@
-"""Durable functions of Ponos on Redis. See README.md."""
+"""Durable functions of Ponos. See README.md."""
 
 import asyncio
 import time
@@ -60,7 +60,7 @@ async def main(url: str, seconds: float) -> None:
 
 
 parser = measure.parser()
-parser.add_argument("--fsync", action="store_true", help="Redis flushes each write")
+parser.add_argument("--engine", choices=["redis", "postgres"], default="redis")
 options = parser.parse_args()
-with servers.redis(options.fsync) as address:
+with servers.redis() if options.engine == "redis" else servers.postgres() as address:
     asyncio.run(main(address, options.seconds))

@@ -83,7 +83,7 @@ async fn measure(plan: &Plan) -> Result<(), String> {
             results.add(STEAL.0, before.and_then(Ticks::since).into_iter().collect());
         }
         if *work == Work::Pools && plan.only.is_none() {
-            failovers(&root, &mut results);
+            failovers(&root, plan.rounds, &mut results);
         }
         // A subset would replace the whole table.
         let is_subset = *work == Work::Apps && (plan.only.is_some() || !plan.apps.is_empty());
@@ -110,10 +110,10 @@ async fn run(root: &Path, work: Work, plan: &Plan, results: &mut Results) -> Res
     Ok(())
 }
 
-/// Once, and all side by side: they wait for up to two minutes, and need no processor meanwhile.
-fn failovers(root: &Path, results: &mut Results) {
+/// All rounds run side by side: they wait for up to two minutes, and need no processor meanwhile.
+fn failovers(root: &Path, rounds: usize, results: &mut Results) {
     println!("pools, failover");
-    let peers = peers::holders(root);
+    let peers: Vec<_> = (0..rounds).flat_map(|_| peers::holders(root)).collect();
     std::thread::scope(|scope| {
         let running: Vec<_> =
             peers.iter().map(|peer| scope.spawn(|| failover::measure(peer, root))).collect();

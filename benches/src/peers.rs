@@ -169,7 +169,7 @@ fn their_python(root: &Path, folder: &str, name: &'static str) -> Peer {
 fn durable(root: &Path) -> Vec<Peer> {
     vec![
         our_python(root, "durable", "ponos python", &["with_ponos.py"]),
-        our_python(root, "durable", "ponos python, fsync", &["with_ponos.py", "--fsync"]),
+        our_python(root, "durable", "ponos python, postgres", &["with_ponos.py", "--engine", "postgres"]),
         their_python(root, "durable", "temporal"),
         their_python(root, "durable", "dbos"),
     ]

@@ -3,8 +3,7 @@
 use super::{Bar, RATE, at_most, bar};
 
 const PYTHON: &str = "ponos python";
-/// On a Redis that flushes each write, as the Postgres of DBOS does.
-const FLUSHED: &str = "ponos python, fsync";
+const ON_POSTGRES: &str = "ponos python, postgres";
 const MANY: &str = "functions at_once=64";
 const ALONE: &str = "functions at_once=1";
 
@@ -16,10 +15,9 @@ const fn fivefold(what: &'static str, ours: &'static str, peer: &'static str, la
 /// The rows of the table.
 pub(crate) const BARS: &[Bar] = &[
     fivefold("Functions of ten steps, 64 at once", PYTHON, "temporal", MANY),
-    fivefold("Functions of ten steps, 64 at once", PYTHON, "dbos", MANY),
-    fivefold("The same, each write flushed", FLUSHED, "dbos", MANY),
+    fivefold("The same on Postgres", ON_POSTGRES, "dbos", MANY),
     fivefold("Functions of ten steps, one alone", PYTHON, "temporal", ALONE),
-    fivefold("Functions of ten steps, one alone", PYTHON, "dbos", ALONE),
+    fivefold("The same on Postgres", ON_POSTGRES, "dbos", ALONE),
     at_most("Signal to a lingering handler, p50", (PYTHON, "signal_lingering", "p50_us"), 5_000.0),
     at_most("Signal to a suspended task, p50", (PYTHON, "signal_suspended", "p50_us"), 5_000.0),
 ];
