@@ -10,9 +10,17 @@ from pages import ROOT, replace_regions, site_names
 
 import examples
 
-SITE = "https://ponos-dev.github.io/ponos/"
 REPOSITORY = "https://github.com/ponos-dev/ponos/tree/main/"
 NAMES = site_names()
+# The references exist only on the site. In the repository, their index links to the source that they are made from.
+REFERENCE_INDEX = ROOT / "docs/reference/index.md"
+REFERENCES = {
+    ROOT / "bindings-python/python/ponos": "python",
+    ROOT / "bindings-node/ts/generated": "node",
+    ROOT / "bindings-go/calls_gen.go": "go",
+    ROOT / "bindings-kotlin/src/generated": "kotlin",
+    ROOT / "core/src/lib.rs": "rust",
+}
 # Code is matched too, so that what looks like a link in it stays as it is.
 CODE_OR_LINK = re.compile(r"```.*?```|`[^`\n]*`|\]\((?P<target>[^)\s#]+)(?P<anchor>#[^)\s]*)?\)", re.DOTALL)
 
@@ -20,13 +28,11 @@ CODE_OR_LINK = re.compile(r"```.*?```|`[^`\n]*`|\]\((?P<target>[^)\s#]+)(?P<anch
 def destination(page: Path, target: str) -> str:
     """A file that is not on the site is linked in the repository."""
     folder = posixpath.dirname(NAMES[page])
-    if target.startswith(SITE):
-        name = target.removeprefix(SITE) or "index.html"
-        source = name.removesuffix(".html") + ".md"
-        return posixpath.relpath(source if source in NAMES.values() else name, folder or ".")
     if "://" in target:
         return target
     file = (page.parent / target).resolve()
+    if page == REFERENCE_INDEX and file in REFERENCES:
+        return f"{REFERENCES[file]}/index.html"
     if file in NAMES:
         return posixpath.relpath(NAMES[file], folder or ".")
     if not file.exists():
