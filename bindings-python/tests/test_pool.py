@@ -342,3 +342,12 @@ def test_the_test_clock_does_not_leak_into_a_later_test(run, url):
                 assert (await task.info()).state == "delayed"
 
     run(story())
+
+
+def test_a_dict_in_place_of_the_payloads_is_warned_of(caplog):
+    with ponos.sync.open("memory://") as client:
+        pool = client.pool("mails", codec=ponos.json)
+        pool.enqueue_many("send", {"ann": 1}.keys())
+        assert "only its keys" not in caplog.text
+        assert len(pool.enqueue_many("send", {"to": "ann", "text": "hi"}).tasks) == 2
+    assert "only its keys" in caplog.text

@@ -6,6 +6,8 @@ from collections.abc import Callable, Iterable, Mapping
 from types import EllipsisType as NotGiven
 from typing import Any, TypeAlias, TypeVar
 
+from .values.declared import warn_once
+
 V = TypeVar("V")
 
 Headers: TypeAlias = Mapping[str, str | bytes | bytearray | memoryview]
@@ -34,6 +36,8 @@ def encode_all(encode: Callable[[V], bytes], items: Iterable[V]) -> list[bytes]:
     """Items. Text is an iterable of text, and that is never what was meant."""
     if isinstance(items, (str, bytes)):
         raise TypeError(f"items are given in a list, not {type(items).__name__}")
+    if isinstance(items, Mapping):
+        warn_once("a dict was given as items, so only its keys are used: pass [value], or value.keys()")
     return [encode(item) for item in items]
 
 
