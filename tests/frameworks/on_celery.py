@@ -46,3 +46,15 @@ def test_the_backlog_and_new_tasks_each_run_once(engine_url, own_redis, start, t
         until(lambda: pool.find(task_id="delayed").tasks)
         results = [pool.task(task.id).result(timeout=HANG_SECONDS) for task in pool.find().tasks]
     assert sorted(results) == ["sent to ann", "sent to bob", "sent to cy"]
+
+
+@pytest.mark.parametrize("argument", ["uuid.uuid4()", "'x' * 2_000_000"])
+def test_a_task_that_ponos_refuses_runs_in_celery(argument, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("BROKER_URL", "memory://")
+    monkeypatch.setenv("PONOS_URL", "memory://")
+    handler = block(PAGE, "python", "# jobs.py").replace("return ", "open('ran', 'x').close(); return ")
+    (tmp_path / "jobs.py").write_text(handler)
+    (tmp_path / "tasks.py").write_text(block(PAGE, "python", "# tasks.py, while both run"))
+    run(sys.executable, "-c", f"import tasks, uuid; tasks.send.apply([{argument}]).get()")
+    assert (tmp_path / "ran").exists()

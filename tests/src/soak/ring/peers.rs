@@ -1,4 +1,4 @@
-//! The peers: drivers in four languages, each at a port of its own.
+//! The peers: drivers in five languages, each at a port of its own.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
