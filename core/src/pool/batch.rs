@@ -113,8 +113,9 @@ impl Pool {
             let new = self.prepare(kind, payloads, options.task)?;
             let (count, bytes) = (new.payloads.len(), new.payloads.iter().map(Bytes::len).sum::<usize>());
             if count == 0 || count > PARTS || bytes > CALL {
+                let advice = if count == 0 { "skip the call for an empty list" } else { "make several" };
                 return Err(Error::invalid(format!(
-                    "a batch has 1 to {PARTS} tasks with {CALL} bytes in all, and not {count} with {bytes}: make several"
+                    "a batch has 1 to {PARTS} tasks with {CALL} bytes in all, and not {count} with {bytes}: {advice}"
                 )));
             }
             // Each task has its own copy of the headers.

@@ -49,7 +49,7 @@ impl Task {
 pub(super) fn gone() -> Error {
     Error::not_found(
         "there is no such task: it has ended and is not kept any more (see keep_done_for and keep_done of the workers), \
-         or it was lost in a failover or a restart of the server",
+         it was never added, its transaction has not committed, or it was lost in a failover or a restart of the server",
     )
 }
 
