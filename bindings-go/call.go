@@ -115,6 +115,15 @@ func do[T any](ctx context.Context, on *handle, op string, read func(*answer) T,
 	return result, e
 }
 
+// cleanupContext is the context of a graceful end. A deferred call gets the context that a signal has canceled, and has to
+// run anyway. A context that is not done yet still limits the call.
+func cleanupContext(ctx context.Context) context.Context {
+	if ctx != nil && ctx.Err() != nil {
+		return context.WithoutCancel(ctx)
+	}
+	return ctx
+}
+
 // tell runs an operation that answers nothing.
 func tell(ctx context.Context, on *handle, op string, args ...any) error {
 	_, err := do(ctx, on, op, readNothing, args...)

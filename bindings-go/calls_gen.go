@@ -1943,7 +1943,7 @@ func (r *Ring) Leave(ctx context.Context) error {
 
 // Quit leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged.
 func (r *Ring) Quit(ctx context.Context) error {
-	return tell(ctx, r.handle, "ring.quit")
+	return tell(cleanupContext(ctx), r.handle, "ring.quit")
 }
 
 // Close ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A second

@@ -57,3 +57,12 @@ func TestTheResultsOfACommandAreReconciledByAFunction(t *testing.T) {
 	_, err := store.ExecuteReconciled(ctx, "double", "k", 21, negated, Answers(2))
 	equal(t, errors.Is(err, ErrQuorum), true)
 }
+
+func TestADeferredQuitLeavesAfterASignal(t *testing.T) {
+	ctx, signal := context.WithCancel(background(t, time.Minute))
+	ring := ok(JoinRing(ctx, "ring://127.0.0.1:0?timeout=60s"))
+	defer ring.Close()
+	signal()
+	check(t, ring.Quit(ctx))
+	equal(t, errors.Is(ring.Leave(t.Context()), ErrClosed), true)
+}

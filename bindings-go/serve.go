@@ -24,6 +24,8 @@ type Handler[T any] func(ctx context.Context, event Delivery[T]) error
 // [Delivery.AckWith], if that is the last that it does. When ctx is done the group is closed, as by [Serving.Close]: so a
 // program that ends with [Serving.Wait] finishes what it has begun. The contexts of handlers have the values of ctx.
 //
+// Check event.Err first. If it is set, the codec could not read the payload, and Payload is incomplete.
+//
 // With [ShareWith], several streams have one limit on their handlers.
 //
 // Errors: as [Stream.Sink]. Consistency: at least once; what the handler of a killed process had in hand is delivered to
@@ -33,7 +35,12 @@ func (s *Stream[T]) Serve(ctx context.Context, group string, handler Handler[T],
 		panic("ponos: nil Handler")
 	}
 	handle := func(ctx context.Context, cancel context.CancelCauseFunc, event Delivery[T]) ([]byte, error) {
-		return nil, handler(handlerContext{ctx, event.check, cancel, nil}, event)
+		err := handler(handlerContext{ctx, event.check, cancel, nil}, event)
+		// It stays a success: a handler may skip such events on purpose.
+		if err == nil && event.Err != nil {
+			slog.Default().WarnContext(ctx, "ponos: a handler has accepted an event whose payload cannot be read: check event.Err", "given", event.String())
+		}
+		return nil, err
 	}
 	read := func(a *answer) *Serving {
 		sink := Sink[T]{coded[T]{newHandle(a.handle(), group), s.codec}}

@@ -165,3 +165,19 @@ func TestHandlersThatStopTogetherEachHearWhy(t *testing.T) {
 		fails(t, <-why, ErrClosed, false)
 	}
 }
+
+func TestAcceptingAnUnreadableEventIsWarnedOf(t *testing.T) {
+	told := quiet(t)
+	ctx := background(t, time.Minute)
+	client := open(t)
+	texts := ok(StreamOf(ctx, client, "s", JSON[string]()))
+	numbers := ok(StreamOf(ctx, client, "s", JSON[int]()))
+	serving := ok(numbers.Serve(ctx, "g", func(context.Context, Delivery[int]) error { return nil }))
+	defer serving.Close()
+	ok(numbers.Publish(ctx, "t", 500))
+	becomes(t, "the number is done", func() bool { return serving.Counts().Done == 1 })
+	equal(t, strings.Contains(told.String(), "check event.Err"), false)
+	ok(texts.Publish(ctx, "t", "500"))
+	becomes(t, "the text is done", func() bool { return serving.Counts().Done == 2 })
+	contains(t, told.String(), "check event.Err")
+}

@@ -39,6 +39,9 @@ func run(ctx context.Context) error {
 	}
 	billed := make(chan bool, 1)
 	bill := func(ctx context.Context, event ponos.Delivery[order]) error {
+		if event.Err != nil { // the payload is no order
+			return event.Err
+		}
 		fmt.Println("bill", event.Payload.ID) // nil acknowledges it; after an error it is delivered again
 		select {
 		case billed <- true:

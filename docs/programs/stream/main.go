@@ -13,6 +13,9 @@ func main() {
 	ctx, billed := context.WithCancel(context.Background())
 	defer billed()
 	bill := func(_ context.Context, order ponos.Delivery[string]) error {
+		if order.Err != nil { // the codec cannot read the payload
+			return order.Err
+		}
 		if order.Count == 1 {
 			return errors.New("the bank is busy") // the event is delivered again
 		}

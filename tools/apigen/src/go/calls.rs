@@ -103,7 +103,11 @@ fn method(
     }
     let Given { takes, sends, mut body } = given;
     let sends: String = sends.iter().map(|sent| format!(", {sent}")).collect();
-    let context = if has_context { "ctx" } else { "context.Background()" };
+    let context = match has_context {
+        true if operation.function == "quit" => "cleanupContext(ctx)",
+        true => "ctx",
+        false => "context.Background()",
+    };
     let is_step = operation.arguments.iter().any(|(_, kind)| kind.is_one("Step"));
     let suspends = operation.marks.has("suspends");
     let call = match read.as_str() {
