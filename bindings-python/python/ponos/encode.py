@@ -32,13 +32,18 @@ def given(value: V | NotGiven, encode: Callable[[V], bytes]) -> bytes | NotGiven
     return value if isinstance(value, NotGiven) else encode(value)
 
 
-def encode_all(encode: Callable[[V], bytes], items: Iterable[V]) -> list[bytes]:
-    """Items. Text is an iterable of text, and that is never what was meant."""
+def checked_items(items: Iterable[V]) -> Iterable[V]:
+    """Text and dicts are iterable too, but are usually a single value whose list was forgotten."""
     if isinstance(items, (str, bytes)):
         raise TypeError(f"items are given in a list, not {type(items).__name__}")
     if isinstance(items, Mapping):
         warn_once("a dict was given as items, so only its keys are used: pass [value], or value.keys()")
-    return [encode(item) for item in items]
+    return items
+
+
+def encode_all(encode: Callable[[V], bytes], items: Iterable[V]) -> list[bytes]:
+    """Encodes the items of a list."""
+    return [encode(item) for item in checked_items(items)]
 
 
 def with_handles(parts: Iterable[Any]) -> list[Any]:

@@ -14,6 +14,7 @@ from .adding import AddingTask, finish_enqueues, wait_for_enqueues
 from .calls import Job
 from .codec import Codec, known
 from .drivers import runner_of
+from .encode import checked_items
 from .error import PonosError
 from .errors import SuspendedError
 from .failure import decline_if_unreadable, described, described_members, passes_cancel_on
@@ -38,6 +39,7 @@ __all__ = [
     "as_handler",
     "blame",
     "check_timeout",
+    "checked_items",
     "confine_running_loop",
     "decline_if_unreadable",
     "described_members",

@@ -155,7 +155,9 @@ class _Wrapped:
             return getattr(inner, method)(
                 *args, **dict(list(given.items())[len(args) :]), **options
             )  # it says why
-        payloads = list(given["payloads"]) if "payloads" in given else [given["payload"]]
+        payloads = (
+            list(hosting.checked_items(given["payloads"])) if "payloads" in given else [given["payload"]]
+        )
         result_type = options.pop("type", None) if method == "call" else None
         timeout = options.pop("timeout", None) if method == "call" else None
         if timeout is not None:

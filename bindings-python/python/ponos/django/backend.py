@@ -13,10 +13,11 @@ from django.core import checks
 from django.db import connections
 from django.utils import timezone
 
-from .. import App, InvalidError, NotFoundError, TaskOptions, json, sync
-from .database import close_before_maintenance, is_in_transaction, url_of
+from .. import App, InvalidError, NotFoundError, TaskOptions, sync
+from .database import atomic_connections, is_in_transaction
 from .framework import BaseTaskBackend, Task, TaskResult, TaskResultDoesNotExist, TaskResultStatus, signals
 from .options import BackendOptions, read_options
+from .project_app import ProjectApp
 from .results import read_result, update
 from .stored import PRIORITY_OFFSET, Call, as_json, kind_of
 
@@ -47,34 +48,15 @@ class PonosBackend(BaseTaskBackend):
     settings: BackendOptions
     """Its `OPTIONS`, with their defaults."""
     app: App[Any]
-    """The `ponos.App` that adds and runs its tasks. Use it for schedules, hooks and middleware."""
+    """The `ponos.App` that adds and runs its tasks. Use it for workflows, schedules, hooks and middleware."""
 
     def __init__(self, alias: str, params: dict[str, Any]) -> None:
         self.settings = read_options(alias, params)
         super().__init__(alias, params)
         key = (alias, msgspec.json.encode(self.settings))
-        self.app = _apps.get(key) or _apps.setdefault(key, self._new_app())
-
-    def _new_app(self) -> App[Any]:
-        app: App[Any] = App(
-            self._url(),
-            self.settings.pool,
-            codec=json,
-            name=f"django:{self.alias}",
-            keep_done_for=self.settings.keep_done_for,
-            keep_dead_for=self.settings.keep_dead_for,
-        )
-        if self.settings.database is not None:
-            close_before_maintenance(app.close_sync)
-        return app
-
-    def _url(self) -> str:
-        database = self.settings.database
-        return self.settings.url if database is None else url_of(database, self.settings.parameters)
+        self.app = _apps.get(key) or _apps.setdefault(key, ProjectApp(alias, self.settings))
 
     def _pool(self) -> sync.Pool[Any]:
-        if self.settings.database is not None:
-            self.app.url = self._url()
         return self.app.open_sync().pool
 
     def enqueue(self, task: Task[P, R], args: Sequence[Any], kwargs: Mapping[str, Any]) -> TaskResult[P, R]:
@@ -162,7 +144,7 @@ class PonosBackend(BaseTaskBackend):
 
 def _after_commits(action: Callable[[], None]) -> None:
     """Calls it when all open transactions of this thread have committed: the task may need the rows of any database."""
-    waiting = [each for each in connections.all(initialized_only=True) if each.in_atomic_block]
+    waiting = atomic_connections()
     aliases = {each.alias for each in waiting}
 
     def committed(alias: str) -> None:

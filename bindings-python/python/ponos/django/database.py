@@ -57,3 +57,8 @@ def is_in_transaction(alias: str) -> bool:
     connection = connections[alias]
     is_manual = connection.connection is not None and not connection.get_autocommit()
     return connection.in_atomic_block or is_manual
+
+
+def atomic_connections() -> list[BaseDatabaseWrapper]:
+    """The connections of this thread that are within `atomic()`."""
+    return [each for each in connections.all(initialized_only=True) if each.in_atomic_block]

@@ -6,7 +6,6 @@ from dataclasses import replace
 from traceback import format_exception
 from typing import Any
 
-from django.db import close_old_connections, connections, reset_queries
 from django.utils import timezone
 
 from .. import PonosError, hosting, log_text, sync
@@ -31,16 +30,11 @@ def run_task(backend: PonosBackend, retries: int, job: sync.Job[Any]) -> Any:
         _log.warning("the task %s starts later: %s", job.id, error)
         job.postpone(READ_PAUSE)
         return None
-    reset_queries()
-    close_old_connections()
     try:
         return_value = _attempt(type(backend), result, job, is_last=job.attempt > retries)
     except BaseException as error:  # noqa: BLE001 (it is raised again under another name)
         cause = error.__cause__ if error.__suppress_context__ else error.__context__
         raise hosting.stand_in(named_by_path(error), error) from cause
-    finally:
-        # Also within CONN_MAX_AGE: this thread may never get another task, and no other thread can close them.
-        connections.close_all()
     return replace(call, return_value=return_value).to_json()
 
 

@@ -42,7 +42,7 @@ def prepare(alias: str, queues: list[str]) -> str:
     if backend.queues and (unknown := set(queues) - backend.queues):
         raise ImproperlyConfigured(f"TASKS[{alias!r}]['QUEUES'] does not have {', '.join(sorted(unknown))}")
     tasks = discover_tasks()
-    if not tasks:
+    if not tasks and not backend.app.handlers:
         raise ImproperlyConfigured(
             "there are no tasks: declare them with @task in the module tasks of an app"
         )

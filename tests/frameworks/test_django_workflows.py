@@ -1,0 +1,85 @@
+"""The workflow of docs/django.md, in Django's own Postgres."""
+
+import sys
+
+import ponos.sync
+import pytest
+from django_project import append, create, worker
+from ponos_testing.paths import ROOT
+from ponos_testing.postgres import Postgres
+from ponos_testing.processes import run
+from ponos_testing.waiting import HANG_SECONDS, until
+
+SETTINGS = """
+DATABASES["default"] = dict(
+    ENGINE="django.db.backends.postgresql", NAME="postgres", USER="ponos", HOST="127.0.0.1", PORT={port},
+    OPTIONS=dict(application_name="orm"),
+)
+TASKS["default"]["OPTIONS"] = dict(database="default", parameters=dict(application_name="ponos"))
+"""
+ONLY_FUNCTIONS_OF_THE_APP = """
+from django.contrib.auth.models import User
+from django.tasks import default_task_backend
+
+@default_task_backend.app.task
+def in_thread(job):
+    return User.objects.count()
+
+@default_task_backend.app.task
+async def on_loop(job):
+    return await User.objects.acount()
+"""
+ENQUEUES = """
+import logging, sys
+from django.db import connection, transaction
+from shop.tasks import review, welcome
+
+logging.basicConfig(stream=sys.stdout)
+review.enqueue(1)
+with transaction.atomic():
+    review.enqueue_in(connection, 1)
+    welcome.enqueue(1)
+    print("MISTAKE")
+    review.enqueue(1)
+"""
+ORM_SESSIONS = "FROM pg_stat_activity WHERE application_name = 'orm'"
+
+
+def manage(*arguments):
+    return run(sys.executable, "manage.py", *arguments)
+
+
+@pytest.fixture
+def database(tmp_path, monkeypatch):
+    monkeypatch.delenv("DJANGO_SETTINGS_MODULE", raising=False)
+    monkeypatch.setenv("PYTHONPATH", str(ROOT / ".venv/transactions"))  # psycopg
+    monkeypatch.chdir(tmp_path)
+    with Postgres("fsync=off") as server:
+        create(tmp_path, "memory://")
+        append("mysite/settings.py", SETTINGS.format(port=server.port))
+        yield server
+
+
+def test_the_test_of_the_guide_leaves_the_real_database_alone(database):
+    manage("test", "shop.tests.ReviewTest.test_approval", "--noinput")
+    assert database.sql("SELECT count(*) FROM pg_namespace WHERE nspname = 'ponos'") == "0"
+
+
+def test_only_an_enqueue_that_misses_the_transaction_is_warned_of(database):
+    before, after = manage("shell", "--command", ENQUEUES).split("MISTAKE")
+    assert "rollback" not in before
+    assert "stays after a rollback" in after
+
+
+def test_functions_of_the_app_keep_no_idle_or_broken_connection(database, tmp_path):
+    (tmp_path / "mysite/urls.py").write_text("urlpatterns = []")
+    (tmp_path / "shop/tasks.py").unlink()
+    append("shop/tasks.py", ONLY_FUNCTIONS_OF_THE_APP)
+    manage("migrate", "auth")
+    with worker(tmp_path), ponos.sync.open(database.url) as client:
+        pool = client.pool("django", codec=ponos.json)
+        assert pool.enqueue("in_thread", 0).result(timeout=HANG_SECONDS) == 0
+        until(lambda: database.sql(f"SELECT count(*) {ORM_SESSIONS}") == "0")
+        assert pool.enqueue("on_loop", 0).result(timeout=HANG_SECONDS) == 0
+        assert database.sql(f"SELECT pg_terminate_backend(pid, 60000) {ORM_SESSIONS}") == "t"
+        assert pool.enqueue("on_loop", 0, retries=1, retry_after=0.01).result(timeout=HANG_SECONDS) == 0
