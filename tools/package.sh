@@ -41,6 +41,9 @@ libraries() (
         # The features of `cargo test`, whose core and dependencies are then used as they are. There are no
         # examples to build: asking for them is what makes cargo count the features of dev-dependencies.
         crates=(--examples)
+    elif [ "${PONOS_FULL:-}" = 1 ]; then
+        # `make test-full` needs all of them. Each subset has other features, and would compile the core again.
+        crates=(--package=ponos-{python,node,go,uniffi})
     fi
     # For musl Rust links statically by default, and then makes no shared library.
     if [[ $platform == *-musl ]]; then export RUSTFLAGS="${RUSTFLAGS:-} -C target-feature=-crt-static"; fi
