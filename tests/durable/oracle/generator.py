@@ -114,6 +114,7 @@ class Generator:
         self.random = Random(f"{seed} {number}")
         self.names = itertools.count(1)
         self.depth = 0
+        self.abandoning_shapes = 0
 
     def program(self) -> Program:
         body = self.block(self.random.randint(2, 3))
@@ -275,7 +276,12 @@ class Generator:
             self.render(kind, name=self.name("never"), ms=HOUR_MS, kind="endless child") for kind in others
         ]
         calls.append(self.render("signal", name=name))
+        abandoning_before = self.abandoning_shapes
         body = self.block(2)
+        # After a cancel in several calls, an abandoned call may be another branch's compensation, and makes a dead letter.
+        # `tests/workflows` has that case.
+        if self.abandoning_shapes > abandoning_before:
+            calls = calls[-1:]
 
         def predict(prediction):
             prediction.signal(name)
@@ -365,6 +371,7 @@ class Generator:
         return sequence(race, self.decision(name, calls[0].value))
 
     def cancelling_race(self) -> Block:
+        self.abandoning_shapes += 1
         return self.race(self.render("cancel losers"))
 
     def first(self) -> Block:
@@ -427,6 +434,7 @@ class Generator:
 
     def own_timeout(self) -> Block:
         """The language's time-out is no checkpoint, so it goes around a wait that never ends."""
+        self.abandoning_shapes += 1
         name = self.name("never")
         call = self.render(self.random.choice(["wait", "call"]), name=name, kind="endless child")
         source = self.render("own timeout", name=name, call=call, ms=self.short_ms())
