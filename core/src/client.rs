@@ -410,7 +410,7 @@ impl Ponos {
             return;
         }
         self.inner.closed.send_replace(true);
-        self.inner.pools.close_all().await;
+        self.inner.pools.close_one_by_one().await;
         self.inner.streams.close_all().await;
         self.inner.maps.close_all().await;
         self.inner.context.janitor.close().await;

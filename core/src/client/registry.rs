@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use futures_util::future::join_all;
 use parking_lot::Mutex;
 use ponos_model::error::{Error, Result};
 use ponos_model::format;
@@ -96,13 +97,22 @@ impl<T: SharedState> Registry<T> {
         }
     }
 
+    /// All close at the same time, because each may wait for a whole timeout while the engine is away.
     pub(super) async fn close_all(&self) {
-        let slots = std::mem::take(&mut self.0.lock().by_key);
-        for slot in slots.values() {
-            if let Some(object) = slot.get() {
-                object.close().await;
-            }
+        let objects = self.take_all();
+        join_all(objects.iter().map(|object| object.close())).await;
+    }
+
+    /// The later ones stay usable for the handlers that an earlier one drains.
+    pub(super) async fn close_one_by_one(&self) {
+        for object in self.take_all() {
+            object.close().await;
         }
+    }
+
+    fn take_all(&self) -> Vec<Arc<OpenObject<T>>> {
+        let slots = std::mem::take(&mut self.0.lock().by_key);
+        slots.values().filter_map(|slot| slot.get().cloned()).collect()
     }
 
     #[cfg(test)]

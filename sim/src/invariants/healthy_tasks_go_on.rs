@@ -25,7 +25,9 @@ pub(super) fn check(seen: &Seen<'_>) -> Breaks {
             continue;
         }
         let may_be_told = life.closes.map(|_| CancelLevel::Draining);
-        if run.end.is_none() || run.told > may_be_told {
+        // A handler that finishes with a step still waits for the answer, and the grace may end meanwhile.
+        let ends_with_grace = life.closes.is_some_and(|closes| ending.contains(&(closes + life.grace)));
+        if run.end.is_none() || (run.told > may_be_told && !ends_with_grace) {
             breaks.push(format!("cancelled without a reason: {run:?} on {life:?}"));
         } else if last[&*run.task] != run.fence {
             breaks.push(format!("it has succeeded, and runs again: {run:?} on {life:?}"));

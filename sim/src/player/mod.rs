@@ -33,6 +33,8 @@ pub(crate) use sink::{DEAD, GROUPS};
 
 /// How long anything may take that must end.
 const PATIENCE: Duration = Duration::from_secs(20);
+/// After its workers, a client without its engine waits one timeout each for its streams, its maps and its connection.
+const CLOSING_TIME_AFTER_WORKERS: Duration = Duration::from_secs(15);
 /// The scope of all that is played with: steps go across it.
 pub(crate) const SCOPE: &str = "shop";
 /// How long a client stays away, in milliseconds. What is left of the one before has had its deadlines by then.
@@ -220,7 +222,8 @@ impl Player {
             }
             Some(End::Closed) => {
                 // Its tasks may take their grace, if the server refuses what they write.
-                if timeout(PATIENCE + self.work_options().grace, self.close()).await.is_err() {
+                let limit = PATIENCE + self.work_options().grace + CLOSING_TIME_AFTER_WORKERS;
+                if timeout(limit, self.close()).await.is_err() {
                     stage.wrong(format!("closing {} does not end", self.name()));
                 }
                 let name = self.name();

@@ -285,6 +285,21 @@ fn nobody_waits_for_an_applier_that_has_closed_and_an_idle_producer_sends_nothin
 }
 
 #[test]
+fn closing_without_the_server_takes_no_timeout_for_each_stream() {
+    simulate(1, async |database| {
+        let client = database.open(0, false).await.unwrap();
+        let mut sinks = Vec::new();
+        for number in 0..20 {
+            sinks.push(client.stream(&format!("s{number}")).await.unwrap().sink("g").await.unwrap());
+        }
+        database.pause(0, ms(600_000));
+        let began = Instant::now();
+        client.close().await;
+        assert!(began.elapsed() < ms(15_000), "{:?}", began.elapsed());
+    });
+}
+
+#[test]
 fn a_command_that_the_applier_does_not_know_is_left_to_its_sender() {
     simulate(1, async |database| {
         let (_old, theirs) = pool(&database, 0, false).await;
