@@ -2,6 +2,7 @@
 
 import json
 import tomllib
+from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 from statistics import median
@@ -39,36 +40,54 @@ def with_unit(number: float, figure: str, unit: str) -> str:
     return f"{rounded(nanoseconds)} ns"
 
 
-def verdict(ours: list[float], theirs: list[float], figure: str) -> str:
-    """A difference within the spread of the rounds is noise."""
-    ratio = median(ours) / median(theirs)
-    advantage = ratio if figure == RATE else 1 / ratio
-    factor = rounded(max(advantage, 1 / advantage))
-    do_rounds_overlap = min(ours) <= max(theirs) and min(theirs) <= max(ours)
-    if do_rounds_overlap or factor == "1":
-        return "level"
-    return f"{factor} times {'better' if advantage > 1 else 'worse'}"
+@dataclass(frozen=True)
+class Comparison:
+    """The rounds of Ponos and of a peer. An advantage above 1 means that Ponos is better."""
+
+    ours: list[float]
+    theirs: list[float]
+    is_rate: bool
+
+    def advantage(self) -> float:
+        return self._ratio(median(self.ours), median(self.theirs))
+
+    def spread(self) -> tuple[float, float]:
+        """The lowest and the highest advantage that any two rounds give."""
+        ratios = [self._ratio(ours, theirs) for ours in self.ours for theirs in self.theirs]
+        return min(ratios), max(ratios)
+
+    def verdict(self) -> str:
+        """A difference within the spread of the rounds is noise."""
+        advantage = self.advantage()
+        factor = rounded(max(advantage, 1 / advantage))
+        lowest, highest = self.spread()
+        if lowest <= 1 <= highest or factor == "1":
+            return "level"
+        return f"{factor} times {'better' if advantage > 1 else 'worse'}"
+
+    def _ratio(self, ours: float, theirs: float) -> float:
+        return ours / theirs if self.is_rate else theirs / ours
+
+
+def compare(row: dict[str, Any]) -> Comparison:
+    part, program, bench, figure = row["of"]
+    peer = row["peer"]
+    ours = rounds(part)[program, bench, figure]
+    theirs = rounds(part)[peer.get("program", program), peer.get("bench", bench), figure]
+    return Comparison(ours, theirs, is_rate=figure == RATE)
 
 
 def line(row: dict[str, Any]) -> str:
-    part, program, bench, figure = row["of"]
+    figure = row["of"][-1]
     unit = row.get("unit", "")
-    ours = rounds(part)[program, bench, figure]
-    cells = [row["what"], engines(row), with_unit(median(ours), figure, unit)]
-    if "peer" in row:
-        peer = row["peer"]
-        theirs = rounds(part)[peer.get("program", program), peer.get("bench", bench), figure]
-        cells += [
-            f"{with_unit(median(theirs), figure, unit)} ({peer['name']})",
-            verdict(ours, theirs, figure),
-        ]
-    return f"| {' | '.join(cells)} |\n"
+    comparison = compare(row)
+    ours = with_unit(median(comparison.ours), figure, unit)
+    theirs = with_unit(median(comparison.theirs), figure, unit)
+    return f"| {row['what']} | {engines(row)} | {ours} | {theirs} ({row['peer']['name']}) | {comparison.verdict()} |\n"
 
 
 def engines(row: dict[str, Any]) -> str:
-    ours: str = row["engine"]
-    if "peer" not in row:
-        return ours
+    ours = row["engine"]
     theirs = row["peer"].get("engine")
     return f"{ours}, against {theirs}" if theirs else f"both on {ours}"
 
@@ -77,13 +96,9 @@ def rows_of(name: str) -> list[dict[str, Any]]:
     """The table `headlines` has the rows that are marked as such."""
     if name == "headlines":
         return [row for other in TABLES for row in rows_of(other) if row.get("headline")]
-    return [row | {"engine": ENGINES[name]} for row in TABLES[name]]
+    return [{"engine": ENGINES[name]} | row for row in TABLES[name]]
 
 
 def table(name: str) -> str:
-    rows = rows_of(name)
-    columns = ["What", "Engine", "Ponos"]
-    if "peer" in rows[0]:
-        columns += ["Compared with", "Ponos is"]
-    head = f"| {' | '.join(columns)} |\n{'|---' * len(columns)}|\n"
-    return head + "".join(map(line, rows))
+    head = "| What | Engine | Ponos | Compared with | Ponos is |\n|---|---|---|---|---|\n"
+    return head + "".join(map(line, rows_of(name)))
