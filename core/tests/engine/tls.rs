@@ -6,12 +6,8 @@
     reason = "tests have a clock of their own and may panic"
 )]
 
-use std::time::Duration;
-
 use ponos::{Error, ErrorKind, Event, Ponos, Result};
-use ponos_test_support::{Authority, RedisServer, free_port, until};
-
-const PATIENCE: Duration = Duration::from_secs(60);
+use ponos_test_support::{Authority, HANG_TIMEOUT, RedisServer, free_port, until};
 
 /// A server whose certificate is for `localhost` alone, and the port where it speaks TLS.
 fn secured(authority: &Authority, clients_show_certificates: &str) -> (RedisServer, u16) {
@@ -42,7 +38,7 @@ fn speaking_tls(authority: &Authority, clients_show_certificates: &str) -> (Redi
 }
 
 async fn refused(url: &str) -> Error {
-    let opened = tokio::time::timeout(PATIENCE, Ponos::open(url)).await.expect("open ends");
+    let opened = tokio::time::timeout(HANG_TIMEOUT, Ponos::open(url)).await.expect("open ends");
     opened.expect_err("this must not open")
 }
 
@@ -60,7 +56,7 @@ async fn a_map_works_over_tls_and_survives_killed_connections() -> Result<()> {
         let value = format!("turn {turn}");
         assert_eq!(left.set("k", value.clone()).await?.revision, turn);
         assert_eq!(left.get("k"), Some(value.clone().into()));
-        let event = tokio::time::timeout(PATIENCE, events.next()).await.expect("an event");
+        let event = tokio::time::timeout(HANG_TIMEOUT, events.next()).await.expect("an event");
         let Some(Event::Set { value: told, revision, .. }) = event else { panic!("{event:?}") };
         assert_eq!((&told[..], revision), (value.as_bytes(), turn));
         assert_eq!(right.get("k"), Some(value.into()));
@@ -75,7 +71,7 @@ async fn a_map_works_over_tls_and_survives_killed_connections() -> Result<()> {
                 }
             }
         };
-        tokio::time::timeout(PATIENCE, back).await.expect("connected again");
+        tokio::time::timeout(HANG_TIMEOUT, back).await.expect("connected again");
     }
     one.close().await;
     two.close().await;

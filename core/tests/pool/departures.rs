@@ -8,13 +8,12 @@ use ponos::pool::{
 };
 use ponos::stream::CancelLevel;
 use ponos::{Error, Ponos, Result};
-use ponos_test_support::until;
+use ponos_test_support::{HANG_TIMEOUT, until};
 
 use super::{Effects, everywhere};
 
 /// No test outlasts this grace.
 const LONG_GRACE: Duration = Duration::from_secs(3_600);
-const HANG_TIMEOUT: Duration = Duration::from_secs(120);
 
 async fn open(client: &Ponos) -> Result<Pool> {
     client.pool_with("p", PoolOptions::default().slots(1).lease(Duration::from_secs(60))).await

@@ -16,12 +16,10 @@ use ponos::stream::{
     StreamOptions,
 };
 use ponos::{ErrorKind, Ponos, Result, Stream};
-use ponos_test_support::{Proxy, RedisServer, SavedServer, Victim, real_time_bound, until};
-
-const PATIENCE: Duration = Duration::from_secs(40);
+use ponos_test_support::{HANG_TIMEOUT, Proxy, RedisServer, SavedServer, Victim, real_time_bound, until};
 
 async fn within<T>(future: impl Future<Output = T>) -> T {
-    tokio::time::timeout(PATIENCE, future).await.expect("it takes too long")
+    tokio::time::timeout(HANG_TIMEOUT, future).await.expect("it takes too long")
 }
 
 async fn next(sink: &Sink) -> Delivery {
@@ -384,7 +382,7 @@ async fn who_joins_gets_its_share_though_nobody_hears_of_it() -> Result<()> {
     let (mut of_old, mut of_new) = (0, 0);
     let begun = Instant::now();
     while of_new == 0 {
-        assert!(begun.elapsed() < PATIENCE, "the old consumer keeps all: {of_old} events");
+        assert!(begun.elapsed() < HANG_TIMEOUT, "the old consumer keeps all: {of_old} events");
         for number in 0..16 {
             stream.publish_with("t", "after", PublishOptions::default().key(&format!("k{number}"))).await?;
         }

@@ -44,4 +44,4 @@ pub use stats::{Cost, Spent, spent, thread_time};
 pub use tiers::{report_skip, skipped_without_proc};
 pub use topology::{Cluster, STEADY, Sentinels, SlotMove};
 pub use victim::Victim;
-pub use wait::{patient, soon, until};
+pub use wait::{HANG_TIMEOUT, patient, soon, until};

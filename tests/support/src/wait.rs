@@ -3,8 +3,8 @@
 
 use std::time::{Duration, Instant};
 
-/// How long anything may take that must happen.
-const PATIENCE: Duration = Duration::from_secs(40);
+/// How long anything may take that must happen. Beside other stages, a test may get a tenth of a core.
+pub const HANG_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Adds timeouts that only a hang exceeds to a URL without parameters. A busy machine can exceed the defaults.
 #[must_use]
@@ -23,7 +23,7 @@ pub fn patient(url: &str) -> String {
 pub async fn until<E>(what: &str, holds: impl AsyncFn() -> Result<bool, E>) -> Result<(), E> {
     let start = Instant::now();
     while !holds().await? {
-        assert!(start.elapsed() < PATIENCE, "{what}");
+        assert!(start.elapsed() < HANG_TIMEOUT, "{what}");
         tokio::time::sleep(Duration::from_millis(2)).await;
     }
     Ok(())
@@ -34,5 +34,5 @@ pub async fn until<E>(what: &str, holds: impl AsyncFn() -> Result<bool, E>) -> R
 /// # Panics
 /// If it does not: `what` says what was waited for.
 pub async fn soon<T>(what: &str, future: impl Future<Output = T>) -> T {
-    tokio::time::timeout(PATIENCE, future).await.unwrap_or_else(|_| panic!("{what} does not happen"))
+    tokio::time::timeout(HANG_TIMEOUT, future).await.unwrap_or_else(|_| panic!("{what} does not happen"))
 }
