@@ -108,6 +108,7 @@ package_python() {
         --interpreter .venv/bin/python --metadata-directory "$stage" | tail -n 1)
     perl -pi -e "s/^Tag: .*-\K.*/$wheel_platform/" "$info/WHEEL"
     perl -pi -e "s/^License-File: LICENSE\n\K/License-File: $notices\n/" "$info/METADATA"
+    python3 tools/packaging/readme.py "$info/METADATA"
     mkdir "$info/sboms"
     python3 tools/packaging/notices.py ponos-python "$triple" "$info/licenses/$notices" --sbom "$info/sboms/ponos.cyclonedx.json"
     target/packaging/bin/python -m wheel pack "$stage" --dest-dir "$packages"
@@ -137,7 +138,7 @@ package_go() {
         sed -E 's/^(_?)(.*)/& \1ponos_\2/' >"$stage/renamed"
     stripped debug "$built/libponos_go.a" "bindings-go/lib/$go_platform/libponos.a" --redefine-syms "$stage/renamed"
     python3 tools/packaging/notices.py ponos-go "$triple" "$stage/$notices"
-    python3 tools/packaging/goproxy.py "$go_platform" bindings-go "$packages/goproxy" "$stage/$notices"
+    python3 -B tools/packaging/goproxy.py "$go_platform" bindings-go "$packages/goproxy" "$stage/$notices"
 }
 
 # The notices lie beside the library: they differ by platform, and the jar of a release has all platforms.

@@ -32,6 +32,18 @@ def test_go_has_each_package() -> None:
     assert named_in_docs(r"github\.com/ponos-dev/ponos-go(?:/\w+)*") <= packaged
 
 
+@pytest.mark.parametrize(
+    ("package", "page"), [("*.whl", "/METADATA"), ("goproxy/**/ponos-go/@v/*.zip", "/README.md")]
+)
+def test_the_links_of_a_readme_work_outside_the_repository(package: str, page: str) -> None:
+    with ZipFile(next(ROOT.glob(f"target/packages/{package}"))) as archive:
+        [text] = [archive.read(name).decode() for name in archive.namelist() if name.endswith(page)]
+    paths = re.findall(r"\]\(https://github.com/ponos-dev/ponos/blob/v[^/]+/([^#)]+)", text)
+    assert paths
+    assert all((ROOT / path).exists() for path in paths)
+    assert "](../" not in text
+
+
 def test_go_leaves_the_names_of_sqlite_to_the_program() -> None:
     library = max(ROOT.glob("bindings-go/lib/*/libponos.a"), key=lambda path: path.stat().st_mtime)
     prefixes = re.findall(rb"\0_?(ponos_|)sqlite3_open_v2\0", library.read_bytes())

@@ -17,6 +17,8 @@ import zipfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from readme import with_absolute_links
+
 LEFT_OUT_FOLDERS = {"ffi", "src", "target", "vendor", "node_modules", "__pycache__"}
 LEFT_OUT_SUFFIXES = {".rs"}
 LEFT_OUT_NAMES = {"Cargo.toml", "Cargo.lock", "cbindgen.toml", "checksum.go"}
@@ -84,7 +86,9 @@ def write_zip(target: Path, root: Path, platform: str, prefix: str, added: list[
             out.writestr(entry, data, compresslevel=COMPRESSION)
 
         for path in files(root):
-            if path.suffix != ".a" or path.parent.name == "absent":
+            if path.name == "README.md":
+                add(path, with_absolute_links(path.read_bytes()))
+            elif path.suffix != ".a" or path.parent.name == "absent":
                 add(path, path.read_bytes())
             elif path.parent.name == platform:
                 add(path, path.read_bytes())
