@@ -32,15 +32,28 @@ async def on_loop(job):
 ENQUEUES = """
 import logging, sys
 from django.db import connection, transaction
+from django.test import TestCase
 from shop.tasks import review, welcome
+
+class Case(TestCase):
+    def runTest(self, review=review):
+        review.enqueue(1)
 
 logging.basicConfig(stream=sys.stdout)
 review.enqueue(1)
+Case().debug()
 with transaction.atomic():
     review.enqueue_in(connection, 1)
     welcome.enqueue(1)
     print("MISTAKE")
     review.enqueue(1)
+    welcome.get_backend().app.open_sync().pool.enqueue_many("of_the_pool", [1])
+"""
+ASSIGNS_A_URL = """
+from shop.tasks import review, welcome
+
+welcome.get_backend().app.url = "memory://"
+review.enqueue(1)
 """
 ORM_SESSIONS = "FROM pg_stat_activity WHERE application_name = 'orm'"
 
@@ -68,7 +81,13 @@ def test_the_test_of_the_guide_leaves_the_real_database_alone(database):
 def test_only_an_enqueue_that_misses_the_transaction_is_warned_of(database):
     before, after = manage("shell", "--command", ENQUEUES).split("MISTAKE")
     assert "rollback" not in before
-    assert "stays after a rollback" in after
+    assert "'review' was added within atomic(), and stays after a rollback" in after
+    assert "'of_the_pool' was added within atomic()" in after
+
+
+def test_a_url_that_the_program_assigns_stays(database):
+    manage("shell", "--command", ASSIGNS_A_URL)
+    assert database.sql("SELECT count(*) FROM pg_namespace WHERE nspname = 'ponos'") == "0"
 
 
 def test_functions_of_the_app_keep_no_idle_or_broken_connection(database, tmp_path):

@@ -219,9 +219,6 @@ class App(Generic[V]):
         }
         call.options = of_task | call.options
 
-    def _before_enqueue(self, kind: str) -> None:
-        """`TaskFunction.enqueue` calls this, so that the app of a framework can check the call."""
-
     def on_start(self, hook: Hook) -> Hook:
         """Has a function called before the first task, in the worker and in each of its child processes. If it raises, the
         worker does not start."""

@@ -72,6 +72,8 @@ class Middleware:
     def __init__(self) -> None:
         self._enqueue: list[Around] = []
         self._handler: list[Around] = []
+        #: A framework's check. It gets the kind of each task that is stored outside the program's transaction.
+        self._before_store: Callable[[str], None] | None = None
 
     def around_enqueue(self, function: F) -> F:
         """Adds a function that takes an `Enqueue`. It runs around `enqueue`, `enqueue_many`, `enqueue_batch`, `enqueue_batch_with`,
@@ -135,7 +137,7 @@ class _Wrapped:
 
     def __getattr__(self, name: str) -> Any:
         member = getattr(self._inner, name)
-        if name in ADDING and self._middleware._enqueue:
+        if name in ADDING and (self._middleware._enqueue or self._middleware._before_store):
             return partial(self._add, name)
         return self._work if name == "work" else member
 
@@ -147,11 +149,7 @@ class _Wrapped:
         inner, names = self._inner, ADDING[method]
         given = dict(zip(names, args, strict=False))
         given |= {name: options.pop(name) for name in names[len(args) :] if name in options}
-        if (
-            len(args) > len(names)
-            or len(given) < len(names)
-            or isinstance(given.get("payloads"), (str, bytes))
-        ):
+        if len(args) > len(names) or len(given) < len(names):
             return getattr(inner, method)(
                 *args, **dict(list(given.items())[len(args) :]), **options
             )  # it says why
@@ -163,6 +161,8 @@ class _Wrapped:
         if timeout is not None:
             hosting.check_timeout(inner, timeout)
         is_statement = method == "enqueue_statement"
+        if self._middleware._before_store and method.startswith("enqueue") and not is_statement:
+            self._middleware._before_store(given["kind"])
         # Middleware for an enqueue has to run however the task is added.
         shown: Any = "enqueue" if is_statement or method == "enqueue_and_notify" else method
         call = Enqueue(shown, given["kind"], payloads, cast(TaskOptions, options))

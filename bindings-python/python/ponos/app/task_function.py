@@ -83,7 +83,6 @@ class TaskFunction(Generic[P, R]):
         Errors: `TypeError` for arguments that the function does not take, or that would arrive changed; those of `Pool.enqueue`.
         """
         payload, restore = self.payload(*args, **named), self._arguments.returned.read_result
-        self._app._before_enqueue(self.kind)
         if not on_event_loop():
             return Enqueued(self._app.open_sync().pool.enqueue(self.kind, payload, **self._options), restore)
         # At once, so that a `def` function that is called on an event loop loses no task.

@@ -62,3 +62,9 @@ def is_in_transaction(alias: str) -> bool:
 def atomic_connections() -> list[BaseDatabaseWrapper]:
     """The connections of this thread that are within `atomic()`."""
     return [each for each in connections.all(initialized_only=True) if each.in_atomic_block]
+
+
+def is_within_own_atomic() -> bool:
+    """Whether this thread is within an `atomic()` of the program. Those that `TestCase` puts around a test do not count."""
+    blocks = [block for each in atomic_connections() for block in each.atomic_blocks]
+    return any(not getattr(block, "_from_testcase", False) for block in blocks)

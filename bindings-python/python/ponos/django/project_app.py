@@ -13,7 +13,7 @@ from .. import App, Client, Pool, json, sync
 from ..app.awaiting import on_event_loop
 from ..app.connection import Connection
 from ..values.declared import warn_once
-from .database import atomic_connections, close_before_maintenance, url_of
+from .database import close_before_maintenance, is_within_own_atomic, url_of
 from .options import BackendOptions
 
 
@@ -30,7 +30,10 @@ class ProjectApp(App[Any]):
             keep_dead_for=settings.keep_dead_for,
         )
         self._settings = settings
+        self._url_of_settings: str | None = None
         self._update_url()
+        if settings.enqueue_on_commit:
+            self.middleware._before_store = _warn_within_atomic
         self.middleware.around_handler(_clean_up_connections)
         if settings.database is not None:
             close_before_maintenance(self.close_sync)
@@ -47,16 +50,22 @@ class ProjectApp(App[Any]):
 
     def _update_url(self) -> None:
         """The test runner changes the settings. With the old URL, the worker of a test would take real tasks."""
-        if self._settings.database is not None:
-            self.url = url_of(self._settings.database, self._settings.parameters)
+        if self._settings.database is None:
+            return
+        url = url_of(self._settings.database, self._settings.parameters)
+        # Until the settings change, a URL that the program has assigned stays.
+        if url != self._url_of_settings:
+            self.url = url
+            self._url_of_settings = url
 
-    def _before_enqueue(self, kind: str) -> None:
-        """The call cannot wait for the commit, because its caller may wait for the result."""
-        if self._settings.enqueue_on_commit and atomic_connections():
-            warn_once(
-                f"a task {kind!r} was added within atomic(), and stays after a rollback: "
-                "use enqueue_in(connection, ...) or transaction.on_commit"
-            )
+
+def _warn_within_atomic(kind: str) -> None:
+    """The call cannot wait for the commit, because its caller may wait for the result."""
+    if is_within_own_atomic():
+        warn_once(
+            f"a task {kind!r} was added within atomic(), and stays after a rollback: "
+            "use enqueue_in(connection, ...) or transaction.on_commit"
+        )
 
 
 def _clean_up_connections(job: object) -> object:
