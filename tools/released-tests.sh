@@ -26,7 +26,9 @@ run_node() {
     cd "$released/user"
     cp -R "$installed"/node/{package.json,node_modules} "$released/bindings-node/tests" .
     ln -s "$root/bindings-node/node_modules" "$released/bindings-node"
-    node --test --test-concurrency=2 --test-reporter=spec --test-name-pattern="^(?!($outdated)$)" tests/*.test.*js
+    # Node 20 cannot leave out a test by its name, so a function that does nothing replaces `test`.
+    sed -i -E "s/^ *test(\(\"($outdated)\")/(() => {})\1/" tests/*.test.*js
+    node --test --test-concurrency=2 --test-reporter=spec tests/*.test.*js
 }
 
 # Go's tests are a part of the package, so they replace those in a copy of the installed module.
