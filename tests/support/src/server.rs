@@ -161,9 +161,11 @@ impl RedisServer {
         for word in words {
             request += &format!("${}\r\n{word}\r\n", word.len());
         }
-        // Sentinels have no QUIT, but every server hangs up after bytes that are no command.
-        request += "*x\r\n";
         stream.write_all(request.as_bytes()).ok()?;
+        // Sentinels have no QUIT, but every server hangs up after bytes that are no command.
+        // Redis 8.8 overlooks them behind a command that blocks, such as FLUSHALL, so the answer has to begin first.
+        stream.peek(&mut [0]).ok()?;
+        stream.write_all(b"*x\r\n").ok()?;
         let mut answer = Vec::new();
         stream.read_to_end(&mut answer).ok()?;
         let answer = String::from_utf8_lossy(&answer).into_owned();
