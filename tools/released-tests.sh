@@ -57,7 +57,9 @@ run_rust() {
     git ls-files -- Cargo.toml Cargo.lock .cargo core ':!core/tests' | tar --create --files-from - | tar --extract --directory "$released"
     cd "$released"
     sed -i -E 's/^((default-)?members) = .*/\1 = ["core"]/' Cargo.toml
-    CARGO_TARGET_DIR=$root/target/released/target cargo nextest run --package ponos --test integration --filterset "not test(/^($outdated)$/)"
+    # A test of internals may not even compile.
+    find core/tests -name '*.rs' -exec sed -i -E "s/^(async )?fn ($outdated)\(/#[cfg(any())] &/" {} +
+    CARGO_TARGET_DIR=$root/target/released/target cargo nextest run --package ponos --test integration
 }
 
 rm -rf "$released"
