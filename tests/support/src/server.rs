@@ -164,9 +164,9 @@ impl RedisServer {
         stream.write_all(request.as_bytes()).ok()?;
         // Sentinels have no QUIT, but every server hangs up after bytes that are no command.
         // Redis 8.8 overlooks them behind a command that blocks, such as FLUSHALL, so the answer has to begin first.
-        stream.peek(&mut [0]).ok()?;
+        let mut answer = vec![0];
+        stream.read_exact(&mut answer).ok()?;
         stream.write_all(b"*x\r\n").ok()?;
-        let mut answer = Vec::new();
         stream.read_to_end(&mut answer).ok()?;
         let answer = String::from_utf8_lossy(&answer).into_owned();
         let answer =
