@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use ponos::{Bytes, Entry, Map, Ponos, Result, SetOptions, Status};
-use ponos_test_support::{HANG_TIMEOUT, Proxy, RedisServer};
+use ponos_test_support::{Proxy, RedisServer, soon};
 
 /// Everything that a map holds, with revisions and deadlines.
 fn contents(map: &Map) -> BTreeMap<String, Entry> {
@@ -121,12 +121,12 @@ async fn large_changes_are_caught_up_with() -> Result<()> {
     for round in 1..4_u8 {
         proxy.close();
         let stale = sleeper.status_is(|status| matches!(status, Status::Stale { .. }));
-        tokio::time::timeout(HANG_TIMEOUT, stale).await.unwrap();
+        soon("the stale status", stale).await;
         for byte in 0..3 {
             writer.set("k", large(10 * round + byte)).await?;
         }
         proxy.open();
-        tokio::time::timeout(HANG_TIMEOUT, sleeper.wait_for(writer.revision())).await.unwrap()?;
+        soon("catching up", sleeper.wait_for(writer.revision())).await?;
         assert_eq!(contents(&sleeper), contents(&writer));
     }
     awake.close().await;

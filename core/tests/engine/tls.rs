@@ -7,7 +7,7 @@
 )]
 
 use ponos::{Error, ErrorKind, Event, Ponos, Result};
-use ponos_test_support::{Authority, HANG_TIMEOUT, RedisServer, free_port, until};
+use ponos_test_support::{Authority, RedisServer, free_port, soon, until};
 
 /// A server whose certificate is for `localhost` alone, and the port where it speaks TLS.
 fn secured(authority: &Authority, clients_show_certificates: &str) -> (RedisServer, u16) {
@@ -38,7 +38,7 @@ fn speaking_tls(authority: &Authority, clients_show_certificates: &str) -> (Redi
 }
 
 async fn refused(url: &str) -> Error {
-    let opened = tokio::time::timeout(HANG_TIMEOUT, Ponos::open(url)).await.expect("open ends");
+    let opened = soon("the end of open", Ponos::open(url)).await;
     opened.expect_err("this must not open")
 }
 
@@ -56,7 +56,7 @@ async fn a_map_works_over_tls_and_survives_killed_connections() -> Result<()> {
         let value = format!("turn {turn}");
         assert_eq!(left.set("k", value.clone()).await?.revision, turn);
         assert_eq!(left.get("k"), Some(value.clone().into()));
-        let event = tokio::time::timeout(HANG_TIMEOUT, events.next()).await.expect("an event");
+        let event = soon("an event", events.next()).await;
         let Some(Event::Set { value: told, revision, .. }) = event else { panic!("{event:?}") };
         assert_eq!((&told[..], revision), (value.as_bytes(), turn));
         assert_eq!(right.get("k"), Some(value.into()));
@@ -71,7 +71,7 @@ async fn a_map_works_over_tls_and_survives_killed_connections() -> Result<()> {
                 }
             }
         };
-        tokio::time::timeout(HANG_TIMEOUT, back).await.expect("connected again");
+        soon("a new connection", back).await;
     }
     one.close().await;
     two.close().await;
