@@ -49,6 +49,23 @@ with transaction.atomic():
     review.enqueue(1)
     welcome.get_backend().app.open_sync().pool.enqueue_many("of_the_pool", [1])
 """
+ENQUEUES_IN_A_HANDLER = """
+import asyncio, logging, sys, ponos.sync
+from django.db import transaction
+from shop.tasks import app
+
+@app.task
+def parent(job: ponos.sync.Job):
+    with transaction.atomic():
+        job.enqueue("child", 1)
+
+async def main():
+    async with app.work():
+        await (await parent.enqueue()).result()
+
+logging.basicConfig(stream=sys.stdout)
+asyncio.run(main())
+"""
 ASSIGNS_A_URL = """
 from shop.tasks import review, welcome
 
@@ -88,6 +105,15 @@ def test_only_an_enqueue_that_misses_the_transaction_is_warned_of(database):
 def test_a_url_that_the_program_assigns_stays(database):
     manage("shell", "--command", ASSIGNS_A_URL)
     assert database.sql("SELECT count(*) FROM pg_namespace WHERE nspname = 'ponos'") == "0"
+
+
+def test_djangos_own_tasks_ignore_a_url_that_the_program_assigns(database):
+    manage("shell", "--command", ASSIGNS_A_URL.replace("review.enqueue", "welcome.enqueue"))
+    assert database.sql("SELECT count(*) FROM pg_namespace WHERE nspname = 'ponos'") == "1"
+
+
+def test_an_enqueue_of_a_job_is_warned_of_too(database):
+    assert "'child' was added within atomic()" in manage("shell", "--command", ENQUEUES_IN_A_HANDLER)
 
 
 def test_functions_of_the_app_keep_no_idle_or_broken_connection(database, tmp_path):

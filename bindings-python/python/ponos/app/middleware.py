@@ -96,16 +96,19 @@ class Middleware:
         """The same `ponos.Pool` or `ponos.sync.Pool`, with this middleware around its enqueues and the handlers of its `work`."""
         return cast(P, _Wrapped(pool, self))
 
+    def _sees_enqueues(self) -> bool:
+        return bool(self._enqueue or self._before_store)
+
     def _wrap_handler(self, handler: Around) -> Around:
-        if not callable(handler) or not (self._enqueue or self._handler):
+        if not callable(handler) or not (self._sees_enqueues() or self._handler):
             return handler
 
         async def awaited(job: Any) -> Any:
-            job = self.wrap(job) if self._enqueue else job
+            job = self.wrap(job) if self._sees_enqueues() else job
             return await _awaited_within([*self._handler, _FailureContext], job, partial(handler, job))
 
         def called(job: Any) -> Any:
-            job = self.wrap(job) if self._enqueue else job
+            job = self.wrap(job) if self._sees_enqueues() else job
             return _called_within([*self._handler, _FailureContext], job, partial(handler, job))
 
         return awaited if is_async(handler) else called
@@ -137,7 +140,7 @@ class _Wrapped:
 
     def __getattr__(self, name: str) -> Any:
         member = getattr(self._inner, name)
-        if name in ADDING and (self._middleware._enqueue or self._middleware._before_store):
+        if name in ADDING and self._middleware._sees_enqueues():
             return partial(self._add, name)
         return self._work if name == "work" else member
 
