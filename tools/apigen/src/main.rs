@@ -11,6 +11,7 @@ mod docs;
 mod drivers;
 mod format;
 mod go;
+mod header;
 mod kotlin;
 mod layout;
 mod marks;
@@ -126,6 +127,7 @@ fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, String> {
         ("bindings-go/format_gen.go", go::format(surface)?),
         ("bindings-go/options_gen.go", go::options(surface)?),
         ("bindings-go/records_gen.go", go::records(surface)?),
+        (header::FILE, header::text(root)?),
         ("tests/drivers/go/options.go", go::driver(surface)?),
         ("docs/api.md", names.page()),
         ("docs/reference/options.md", option_tables::page(surface)),
