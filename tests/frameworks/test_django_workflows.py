@@ -55,13 +55,13 @@ from django.db import transaction
 from shop.tasks import app
 
 @app.task
-def parent(job: ponos.sync.Job):
+def parent(job: ponos.sync.Job, number: int):
     with transaction.atomic():
-        job.enqueue("child", 1)
+        job.enqueue("child", number)
 
 async def main():
     async with app.work():
-        await (await parent.enqueue()).result()
+        await (await parent.enqueue(1)).result()
 
 logging.basicConfig(stream=sys.stdout)
 asyncio.run(main())
