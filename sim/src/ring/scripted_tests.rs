@@ -306,6 +306,25 @@ fn a_transient_key_that_is_created_again_is_newer_than_the_record_that_one_owner
 }
 
 #[test]
+fn a_change_of_a_lapsed_record_is_newer_than_a_later_record_that_one_owner_has_kept() {
+    let mut world = World::scripted(3, Mode::Exact);
+    let [first, second, third] = world.owners();
+    world.give(first, Input::Transient(KEY));
+    let put = Op::Put(Some("old".into()), Some(world.wall(0) + 100));
+    world.write(first, KEY, put.clone(), Level::All);
+    world.script().intercepts = |body| matches!(body, Body::Write(..) | Body::Offer(..));
+    world.write(second, KEY, put, Level::Count(1));
+    world.pass(3_000);
+    assert!(world.record(second).unwrap().version > world.record(third).unwrap().version);
+    world.pause(second);
+    world.script().intercepts = |_| false;
+    assert_eq!(world.append(first).0, 1);
+    world.resume(second);
+    world.pass(20_000);
+    assert_eq!(world.append(first).0, 2, "repair has not covered it with the later tombstone");
+}
+
+#[test]
 fn one_offer_repairs_all_partitions_of_a_ring_of_the_default_size() {
     let mut world = World::scripted(2, Mode::Fast);
     world.script().intercepts = |body| matches!(body, Body::Write(..) | Body::Offer(..));

@@ -37,6 +37,8 @@ pub struct Attempt {
     /// The version of the record if there was none: newer than all that owners may have forgotten, and older than all writes that
     /// are under way.
     pub first: Version,
+    /// Whether owners drop the records of its key without a tombstone.
+    pub is_transient: bool,
 }
 
 /// Names a change, through all attempts to make it.

@@ -112,7 +112,8 @@ impl Peer {
         let (Some(key), Some(view)) = (request.and_then(Request::changes), &self.view) else { return };
         let stamp = self.clock.next(self.now.wall);
         let ballot = Ballot { view: view.number(), stamp, by: self.me.id };
-        let attempt = Attempt { ballot, since: stamp, first: self.first_version(key, stamp) };
+        let first = self.first_version(key, stamp);
+        let attempt = Attempt { ballot, since: stamp, first, is_transient: self.transient.has(key) };
         self.open.entry(id).and_modify(|open| open.request.claim(attempt));
     }
 

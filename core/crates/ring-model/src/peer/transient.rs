@@ -20,7 +20,7 @@ pub(super) struct Transient {
 }
 
 impl Transient {
-    fn has(&self, key: &[u8]) -> bool {
+    pub(super) fn has(&self, key: &[u8]) -> bool {
         self.prefixes.iter().any(|prefix| key.starts_with(prefix))
     }
 

@@ -68,7 +68,7 @@ impl Changing {
 
     /// A majority has answered, and this is the newest record that it has.
     pub(super) fn step(&mut self, op: &Op, request: u64, newest: Option<Record>, now: Stamp) -> Step {
-        let Attempt { ballot, first, .. } = self.attempt;
+        let ballot = self.attempt.ballot;
         let id = ChangeId { by: ballot.by, request };
         if let Some(record) = newest.as_ref().filter(|record| record.ballot().is_some()) {
             if record.ballot() > Some(ballot) {
@@ -90,7 +90,7 @@ impl Changing {
         }
         match eval(op, newest.as_ref(), now) {
             Ok(Some(((value, expires), ledger))) => {
-                let version = newest.as_ref().map_or(first, |record| record.version.after());
+                let version = self.version_after(newest.as_ref(), now);
                 let nothing = || Record::plain(Version::default(), None, Some(now.ms()));
                 let next = Proposal { ballot, id, version, value, expires, ledger };
                 let record = newest.unwrap_or_else(nothing).with_next(next);
@@ -99,6 +99,17 @@ impl Changing {
             }
             Ok(None) => self.end(newest.clone(), None, newest),
             Err(refusal) => self.end(newest.clone(), Some(refusal), newest),
+        }
+    }
+
+    /// The version of the change that follows the newest record of a majority.
+    fn version_after(&self, newest: Option<&Record>, now: Stamp) -> Version {
+        let Attempt { first, is_transient, .. } = self.attempt;
+        match newest {
+            None => first,
+            // The majority may have dropped a later record, which another peer still has.
+            Some(record) if is_transient && record.has_lapsed(now) => first.max(record.version.after()),
+            Some(record) => record.version.after(),
         }
     }
 
