@@ -156,7 +156,7 @@ impl Run {
             22..27 => line("info", describe(&stream).await),
             27..30 => line("read", read_all(&stream).await),
             30..33 => line("consume", consume_all(&stream).await),
-            33 => line("delete the group", stream.delete_group("g").await),
+            33 => line("delete the group", delete_group(&stream).await),
             34 => line("purge", stream.purge().await),
             35 => line("destroy", stream.destroy().await),
             36 => line("destroy by name", scope.destroy_stream(name).await),
@@ -259,6 +259,7 @@ async fn consume_all(stream: &Stream) -> Result<Vec<impl Debug>> {
     let sink = stream.sink_with("g", options).await?;
     // The join may have given the stream the limits of this handle.
     let waiting = waiting.min(stream.info().await?.map_or(0, |info| info.len));
+    let was_too_long = is_too_long(stream).await?;
     let mut payloads = Vec::new();
     while (payloads.len() as u64) < waiting {
         if let Some(event) = sink.next().await.unwrap()?.event() {
@@ -267,5 +268,27 @@ async fn consume_all(stream: &Stream) -> Result<Vec<impl Debug>> {
         }
     }
     sink.close().await?;
+    if was_too_long {
+        trim(stream).await?;
+    }
     Ok(payloads)
+}
+
+async fn delete_group(stream: &Stream) -> Result<impl Debug> {
+    let was_too_long = is_too_long(stream).await;
+    let answer = stream.delete_group("g").await?;
+    if was_too_long? {
+        trim(stream).await?;
+    }
+    Ok(answer)
+}
+
+/// Whether the group keeps more events in the stream than its limit.
+async fn is_too_long(stream: &Stream) -> Result<bool> {
+    Ok(stream.info_with_settings().await?.is_some_and(|(info, settings)| info.len > settings.max_len))
+}
+
+/// Removes the events beyond the limit now. Otherwise an alarm may do that, between other calls on each engine.
+async fn trim(stream: &Stream) -> Result<()> {
+    stream.publish("t", "trim").await.map(drop)
 }
