@@ -57,7 +57,8 @@ pub(crate) async fn transcript(
     timing: &Timing,
 ) -> Result<Vec<String>> {
     let scopes = clients.each_ref().map(|client| client.scope(&format!("seed-{seed}")));
-    let mut run = Run { chance: Chance::new(seed), lives: timing.lives, slots: Vec::new() };
+    let waits_for_alarms = !timing.interval.is_zero();
+    let mut run = Run { chance: Chance::new(seed), lives: timing.lives, waits_for_alarms, slots: Vec::new() };
     for number in 0..HANDLES_PER_KIND as usize {
         let scope = scopes[number % 2].clone();
         run.slots.push(Slot { map: scope.map("a").await?, stream: scope.stream("a").await?, scope });
@@ -93,6 +94,8 @@ struct Slot {
 struct Run {
     chance: Chance,
     lives: [Duration; 2],
+    /// Whether the pause between two calls gives each engine the time to trim its streams.
+    waits_for_alarms: bool,
     slots: Vec<Slot>,
 }
 
@@ -155,8 +158,8 @@ impl Run {
             }
             22..27 => line("info", describe(&stream).await),
             27..30 => line("read", read_all(&stream).await),
-            30..33 => line("consume", consume_all(&stream).await),
-            33 => line("delete the group", delete_group(&stream).await),
+            30..33 => line("consume", consume_all(&stream, self.waits_for_alarms).await),
+            33 => line("delete the group", delete_group(&stream, self.waits_for_alarms).await),
             34 => line("purge", stream.purge().await),
             35 => line("destroy", stream.destroy().await),
             36 => line("destroy by name", scope.destroy_stream(name).await),
@@ -252,7 +255,7 @@ async fn read_all(stream: &Stream) -> Result<Vec<impl Debug>> {
     Ok(payloads)
 }
 
-async fn consume_all(stream: &Stream) -> Result<Vec<impl Debug>> {
+async fn consume_all(stream: &Stream, waits_for_alarms: bool) -> Result<Vec<impl Debug>> {
     let waiting =
         stream.info().await?.map_or(0, |info| info.groups.first().map_or(info.len, |group| group.lag));
     let options = SinkOptions::default().from(Start::First).lease(Duration::from_secs(60));
@@ -268,16 +271,16 @@ async fn consume_all(stream: &Stream) -> Result<Vec<impl Debug>> {
         }
     }
     sink.close().await?;
-    if was_too_long {
+    if was_too_long && !waits_for_alarms {
         trim(stream).await?;
     }
     Ok(payloads)
 }
 
-async fn delete_group(stream: &Stream) -> Result<impl Debug> {
+async fn delete_group(stream: &Stream, waits_for_alarms: bool) -> Result<impl Debug> {
     let was_too_long = is_too_long(stream).await;
     let answer = stream.delete_group("g").await?;
-    if was_too_long? {
+    if was_too_long? && !waits_for_alarms {
         trim(stream).await?;
     }
     Ok(answer)
