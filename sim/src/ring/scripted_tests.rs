@@ -325,6 +325,33 @@ fn a_change_of_a_lapsed_record_is_newer_than_a_later_record_that_one_owner_has_k
 }
 
 #[test]
+fn a_change_after_a_lost_proposal_is_newer_than_a_later_record_that_one_owner_has_kept() {
+    let mut world = World::scripted(3, Mode::Exact);
+    let [first, second, third] = world.owners();
+    for seat in [first, third] {
+        world.give(seat, Input::Transient(KEY));
+    }
+    let put = Op::Put(Some("old".into()), Some(world.wall(0) + 100));
+    world.write(first, KEY, put.clone(), Level::All);
+    world.script().intercepts = |body| matches!(body, Body::Change(..) | Body::Offer(..));
+    world.begin_append(first);
+    assert!(world.record(first).unwrap().ballot().is_some());
+    world.pause(first);
+    world.write(second, KEY, put, Level::Quorum);
+    world.pass(6_000);
+    assert_eq!([second, third].map(|seat| world.record(seat).is_some()), [true, false]);
+
+    world.pause(second);
+    world.resume(first);
+    world.script().intercepts = |_| false;
+    world.pass(2 * BEAT);
+    assert_eq!(world.append(first).0, "oldxx".len());
+    world.resume(second);
+    world.pass(20_000);
+    assert_eq!(world.append(first).0, "oldxxx".len(), "repair has not covered it with the later tombstone");
+}
+
+#[test]
 fn one_offer_repairs_all_partitions_of_a_ring_of_the_default_size() {
     let mut world = World::scripted(2, Mode::Fast);
     world.script().intercepts = |body| matches!(body, Body::Write(..) | Body::Offer(..));

@@ -75,7 +75,7 @@ impl Partition {
     pub fn replaced<'a>(&'a self, key: &Key, record: &'a Record) -> Option<&'a Record> {
         let held = self.records.get(stable(key), key)?;
         let (version, _) = held.rank();
-        if version.has_origin_of(record.version) {
+        if version.has_origin_of(record.version) || record.change_of(version).is_some() {
             None
         } else if version < record.version {
             held.with_ledger()

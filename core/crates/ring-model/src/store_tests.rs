@@ -2,6 +2,7 @@
 
 use proptest::prelude::*;
 
+use super::super::agreement::{Ballot, ChangeId, Proposal};
 use super::super::stamp::Version;
 use super::*;
 
@@ -95,4 +96,23 @@ fn an_expired_value_is_freed_and_does_not_come_back() {
     }
     assert!(!partition.put(&key(1), expiring(100), 0), "a peer that still has the value has nothing new");
     assert_eq!(partition.get(&key(1)).and_then(|record| record.gone_since(Stamp::at(300))), Some(100));
+}
+
+#[test]
+fn a_plain_write_replaces_a_ledger_and_a_change_with_the_same_version_does_not() {
+    let old = record(1, 1, Some("old")).with_ledger("ledger".into());
+    let mut partition = Partition::default();
+    partition.put(&key(0), old.clone(), 0);
+    let written = record(2_000, 1, None);
+    assert_eq!(partition.replaced(&key(0), &written), Some(&old));
+
+    let proposal = Proposal {
+        ballot: Ballot::default(),
+        id: ChangeId { by: 1, request: 1 },
+        version: written.version,
+        value: None,
+        expires: None,
+        ledger: "longer ledger".into(),
+    };
+    assert_eq!(partition.replaced(&key(0), &old.with_next(proposal).changed()), None);
 }

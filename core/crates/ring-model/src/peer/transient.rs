@@ -2,6 +2,9 @@
 //!
 //! A tombstone covers older values that a late owner may still have. A transient key needs none.
 //! Relies on: only commands write it, and none shortens its life. So when a record has expired, all older ones have too.
+//!
+//! A late owner may also have a later record that all others have dropped. To stay newer than that, the changes of such a key
+//! begin a new series of versions after each [`LINGER`](super::super::record::LINGER).
 
 use bytes::Bytes;
 

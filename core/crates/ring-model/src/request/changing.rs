@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::super::agreement::{Attempt, ChangeId, Proposal};
 use super::super::change::Left;
 use super::super::ledger::Ledger;
-use super::super::record::Record;
+use super::super::record::{LINGER, Record};
 use super::super::stamp::{Stamp, Version};
 use super::super::stateful::{State, version_of};
 use super::Op;
@@ -105,12 +105,10 @@ impl Changing {
     /// The version of the change that follows the newest record of a majority.
     fn version_after(&self, newest: Option<&Record>, now: Stamp) -> Version {
         let Attempt { first, is_transient, .. } = self.attempt;
-        match newest {
-            None => first,
-            // The majority may have dropped a later record, which another peer still has.
-            Some(record) if is_transient && record.has_lapsed(now) => first.max(record.version.after()),
-            Some(record) => record.version.after(),
-        }
+        let Some(Record { version, .. }) = newest else { return first };
+        // A later record may have lapsed since. Then the majority has dropped it, and another peer may still have it.
+        let may_be_outdated = is_transient && version.stamp.ms() + LINGER <= now.ms();
+        if may_be_outdated { first.max(version.after()) } else { version.after() }
     }
 
     fn end(&mut self, result: Option<Record>, refusal: Option<Refusal>, newest: Option<Record>) -> Step {
