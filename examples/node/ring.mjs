@@ -86,7 +86,9 @@ async function run(number, after, rows) {
   }
   await board;
   await done.set(String(number), "yes");
-  while ((await done.count()) < PEERS.length) await sleep(100); // another peer still writes
+  for (const peer of PEERS.keys()) {
+    while ((await done.get(String(peer))) !== "yes") await sleep(100); // that peer still writes
+  }
   const kept = [];
   for await (const entry of flights) kept.push({ origin: entry.value });
   const counted = await stored(delays);

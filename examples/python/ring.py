@@ -78,8 +78,9 @@ async def run(number: int, after: int, rows: list[tuple[str, int]]) -> None:
                 print(f"wrote {flight}", flush=True)
         await board
         await done.set(str(number), "yes")
-        while await done.count() < len(PEERS):
-            await asyncio.sleep(0.1)  # another peer still writes
+        for peer in range(len(PEERS)):
+            while await done.get(str(peer)) is None:
+                await asyncio.sleep(0.1)  # that peer still writes
         totals = Counter([entry.value async for entry in flights])
         counted = await stored(delays)
         await ring.leave()

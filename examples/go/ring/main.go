@@ -116,8 +116,12 @@ func waitForOthers(ctx context.Context, ring *ponos.Ring, number int) error {
 		return err
 	}
 	return until(func() (bool, error) {
-		count, err := done.Count(ctx)
-		return count == len(peers), err
+		for peer := range peers {
+			if _, isDone, err := done.Get(ctx, strconv.Itoa(peer)); !isDone {
+				return false, err
+			}
+		}
+		return true, nil
 	})
 }
 

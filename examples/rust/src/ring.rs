@@ -116,8 +116,10 @@ async fn one(number: usize, after: usize, flights: &[Flight]) -> Result<(), Box<
     };
     tokio::try_join!(quarter, delays::follow(ring, &peer.news, delays::of(flights)))?;
     done.set(&number.to_string(), "yes").await?;
-    while done.count().await? < PEERS.len() {
-        sleep(Duration::from_millis(100)).await; // another peer still writes
+    for other in 0..PEERS.len() {
+        while done.get(&other.to_string()).await?.is_none() {
+            sleep(Duration::from_millis(100)).await; // that peer still writes
+        }
     }
     compare(ring, flights).await?;
     Ok(ring.leave().await?)
