@@ -8,6 +8,7 @@
 mod costs;
 mod overload;
 mod pushes;
+mod stalls;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -193,6 +193,8 @@ pub trait GroupEngine: Send + Sync {
     }
 
     /// The group as it is now; `None` if it is gone.
+    ///
+    /// The consumer finds out by it what became of a request without an answer. So no earlier request may be applied after it.
     fn state(&self) -> Reply<'_, Option<Arc<Group>>>;
 
     /// Does what the consumer asks for.

@@ -2,6 +2,7 @@
 
 use std::future::ready;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use ponos_base::time;
 use ponos_model::error::{Error, Result};
@@ -56,6 +57,8 @@ impl StoredStream {
             group: name.into(),
             membership: Membership { consumer, life: None },
             has_lease: false,
+            last_sent: AtomicU64::new(0),
+            last_answered: AtomicU64::new(0),
         };
         let join =
             GroupCommand::Join { consumer, settings: Box::new(settings), start, has_lease: self.has_leases };
@@ -148,11 +151,22 @@ struct Member {
     group: Arc<str>,
     membership: Membership,
     has_lease: bool,
+    /// The numbers of its requests. A store applies those in order, so none is applied after a later one has its answer.
+    last_sent: AtomicU64,
+    last_answered: AtomicU64,
 }
 
 impl Member {
     fn send<T: TryFrom<Answer, Error = Error>>(&self, command: GroupCommand) -> Reply<'_, T> {
         self.store.apply(Command::Group(self.stream.clone(), self.group.clone(), command))
+    }
+
+    /// A request may be applied after its caller has given up, and a read would overtake it. An empty request does not.
+    async fn wait_for_requests(&self) -> Result<()> {
+        if self.last_answered.load(Ordering::SeqCst) < self.last_sent.load(Ordering::SeqCst) {
+            self.apply(Request::Settle { parts: Vec::new(), whole: false }).await?;
+        }
+        Ok(())
     }
 }
 
@@ -181,11 +195,20 @@ impl GroupEngine for Member {
         let stream = self.stream.clone();
         let name = self.group.clone();
         let life = self.membership.life;
-        self.store.read(move |tx| Ok(group::find(tx, &stream, &name, life)?.map(Arc::new)))
+        Box::pin(async move {
+            self.wait_for_requests().await?;
+            self.store.read(move |tx| Ok(group::find(tx, &stream, &name, life)?.map(Arc::new))).await
+        })
     }
 
     fn apply(&self, request: Request) -> Reply<'_, rules::Answer> {
-        self.send(GroupCommand::Request(self.membership, request))
+        let number = self.last_sent.fetch_add(1, Ordering::SeqCst) + 1;
+        let reply = self.send(GroupCommand::Request(self.membership, request));
+        Box::pin(async move {
+            let answer = reply.await?;
+            self.last_answered.fetch_max(number, Ordering::SeqCst);
+            Ok(answer)
+        })
     }
 }
 
