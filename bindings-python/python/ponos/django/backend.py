@@ -14,7 +14,7 @@ from django.db import connections
 from django.utils import timezone
 
 from .. import App, InvalidError, NotFoundError, TaskOptions, sync
-from .database import atomic_connections, is_in_transaction
+from .database import atomic_connections, is_in_transaction, url_of
 from .framework import BaseTaskBackend, Task, TaskResult, TaskResultDoesNotExist, TaskResultStatus, signals
 from .options import BackendOptions, read_options
 from .project_app import ProjectApp
@@ -58,8 +58,8 @@ class PonosBackend(BaseTaskBackend):
 
     def _pool(self) -> sync.Pool[Any]:
         # Django's own tasks share a database with its transactions, even if the program has assigned another URL.
-        if isinstance(self.app, ProjectApp):
-            self.app.forget_assigned_url()
+        if self.settings.database is not None:
+            self.app.url = url_of(self.settings.database, self.settings.parameters)
         return self.app.open_sync().pool
 
     def enqueue(self, task: Task[P, R], args: Sequence[Any], kwargs: Mapping[str, Any]) -> TaskResult[P, R]:

@@ -48,10 +48,6 @@ class ProjectApp(App[Any]):
         self._update_url()
         return super().open_sync()
 
-    def forget_assigned_url(self) -> None:
-        """With the option `database`, the next connection uses that database again."""
-        self._url_of_settings = None
-
     def _update_url(self) -> None:
         """The test runner changes the settings. With the old URL, the worker of a test would take real tasks."""
         if self._settings.database is None:
