@@ -7,6 +7,7 @@ mod deprecated;
 mod differential;
 mod endings;
 mod far;
+mod late_writes;
 mod load;
 mod odd_servers;
 mod pool_script;

@@ -26,7 +26,7 @@ async fn refused(url: &str, kind: ErrorKind) -> String {
     error.message().to_owned()
 }
 
-async fn eventually(what: &str, holds: impl Fn() -> bool) {
+pub(crate) async fn eventually(what: &str, holds: impl Fn() -> bool) {
     until(what, async || Ok::<_, Error>(holds())).await.unwrap();
 }
 

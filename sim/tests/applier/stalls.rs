@@ -16,7 +16,7 @@ fn an_event_is_delivered_if_the_request_for_it_is_applied_after_its_timeout() {
         simulate(delay_ms, async move |database| {
             let client = database.open(0, false).await.unwrap();
             let stream = client.stream("s").await.unwrap();
-            // The end of a lease would free the event too.
+            // Longer than each stall, so that the consumers stay in their group.
             let options = SinkOptions::default().lease(ms(60_000));
             // A lone consumer would get the event before the group has answered.
             let first = stream.sink_with("g", options.clone()).await.unwrap();

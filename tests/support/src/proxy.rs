@@ -26,6 +26,8 @@ struct Control {
     frozen: watch::Sender<bool>,
     /// What a request must hold to freeze the proxy.
     freezing_needle: parking_lot::Mutex<Option<Vec<u8>>>,
+    /// The same, but that request waits too.
+    holding_needle: parking_lot::Mutex<Option<Vec<u8>>>,
     /// Refuses new connections.
     closed: AtomicBool,
     /// How many bytes a second pass to a client, and to the server; 0 for any number.
@@ -53,6 +55,7 @@ impl Proxy {
             cuts: watch::Sender::new(0),
             frozen: watch::Sender::new(false),
             freezing_needle: parking_lot::Mutex::default(),
+            holding_needle: parking_lot::Mutex::default(),
             closed: AtomicBool::new(false),
             pace: AtomicUsize::new(0),
             request_pace: AtomicUsize::new(0),
@@ -87,6 +90,12 @@ impl Proxy {
     #[must_use]
     pub fn address(&self) -> String {
         format!("127.0.0.1:{}", self.port)
+    }
+
+    /// The port that it listens on.
+    #[must_use]
+    pub const fn port(&self) -> u16 {
+        self.port
     }
 
     /// Cuts every connection now.
@@ -129,6 +138,17 @@ impl Proxy {
     /// Freezes once it has passed on the next request that holds `needle`: the server does it, and the answer waits.
     pub fn freeze_after(&self, needle: &[u8]) {
         *self.control.freezing_needle.lock() = Some(needle.to_vec());
+    }
+
+    /// Freezes before it passes on the next request that holds `needle`.
+    pub fn freeze_before(&self, needle: &[u8]) {
+        *self.control.holding_needle.lock() = Some(needle.to_vec());
+    }
+
+    /// Whether it lets nothing pass.
+    #[must_use]
+    pub fn is_frozen(&self) -> bool {
+        *self.control.frozen.borrow()
     }
 
     /// Lets so many bytes a second pass to each client.
@@ -178,6 +198,9 @@ async fn pass(client: TcpStream, target: u16, control: Arc<Control>) {
         while let Ok(read @ 1..) = from_client.read(&mut buffer).await {
             if control.asks_for(&buffer[..read]) {
                 doomed.store(true, Ordering::SeqCst);
+            }
+            if control.holding_needle.lock().take_if(|needle| holds(&buffer[..read], needle)).is_some() {
+                control.frozen.send_replace(true);
             }
             control.thawed().await;
             if control.freezing_needle.lock().take_if(|needle| holds(&buffer[..read], needle)).is_some() {

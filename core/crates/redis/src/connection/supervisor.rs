@@ -20,6 +20,7 @@ use super::node::{Node, Role, State};
 use super::pause::Pause;
 use super::servers::{Servers, Topology};
 use super::session::Session;
+use crate::answers::Failure;
 use crate::findings::WriteStop;
 
 /// How long a connection may be silent before it is asked whether it lives: what is sent every two seconds comes in time.
@@ -199,8 +200,7 @@ impl Supervisor {
         if let Some(before) =
             before.filter(|before| before.run == session.run && before.run != 0 && before.hello.id != 0)
         {
-            // What is still on its way on the old connection would come after it was sent again on this one, and be done twice.
-            drop(session.ask(redis::cmd("CLIENT").arg("KILL").arg("ID").arg(before.hello.id)));
+            close_at_server(before, session);
         }
         // A host name may lead to another server by now.
         let may_differ = session.run == 0 && before.is_some();
@@ -209,6 +209,24 @@ impl Supervisor {
         });
         self.set(State::Up(session.clone()));
     }
+}
+
+/// A proxy may still hold a write of the `old` connection. If that arrived after its retry, it would be applied twice.
+fn close_at_server(old: &Session, new: &Session) {
+    let server = old.name.clone();
+    let has_lost_answers = old.mux.has_lost_answers();
+    let warn_if_refused = move |answer| {
+        if has_lost_answers && matches!(answer, Err(Failure::Refused(_))) {
+            ponos_engine::log!(
+                warn,
+                server,
+                "the server refuses to close a lost connection, so a write that a proxy has delayed may be applied twice; \
+                 grant the right +client|kill to users that write"
+            );
+        }
+    };
+    let command = redis::cmd("CLIENT").arg("KILL").arg("ID").arg(old.hello.id).get_packed_command();
+    new.mux.send(&command, Box::new(warn_if_refused));
 }
 
 async fn until_dead(session: &Session) -> End {
