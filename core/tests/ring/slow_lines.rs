@@ -13,6 +13,8 @@ use super::faults::{is_whole, until};
 const PATIENCE: Duration = Duration::from_secs(90);
 /// In bytes a second: 40 Mbit/s.
 const LINE: usize = 5 << 20;
+/// The values of [`fill`] need 160 seconds on it.
+const VERY_SLOW_LINE: usize = 100 << 10;
 const FIRST: &str = "ring://127.0.0.1:0?partitions=16";
 
 /// Another peer, which the first one reaches through the proxy.
@@ -22,6 +24,18 @@ async fn behind_proxy(first: &Ring, before: impl FnOnce(&Proxy)) -> (Ring, Proxy
     before(&proxy);
     let url = format!("ring://{address}?peers={}&advertise={}", first.address(), proxy.address());
     (Ring::join(&url).await.unwrap(), proxy)
+}
+
+async fn fill(ring: &Ring) {
+    for key in 0..1_000 {
+        ring.store("s").unwrap().set(&key.to_string(), vec![7; 16 << 10]).await.unwrap();
+    }
+}
+
+#[expect(clippy::disallowed_methods, reason = "tests have a clock of their own")]
+async fn speed_up_after_the_default_limit(proxy: &Proxy) {
+    tokio::time::sleep(Duration::from_secs(33)).await;
+    proxy.pace_requests(0);
 }
 
 #[tokio::test]
@@ -89,4 +103,37 @@ async fn large_writes_and_reads_that_wait_for_a_slow_line_do_not_multiply() {
     join_all((0..VALUES).map(get)).await;
     get(0).await;
     assert_eq!(proxy.passed().1 >> 20, VALUES + 1, "MiB that were read");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
+async fn a_join_waits_for_an_earlier_hand_over_unless_its_url_has_a_limit() {
+    let first = Ring::join("ring://127.0.0.1:0").await.unwrap();
+    fill(&first).await;
+    let (_second, proxy) = behind_proxy(&first, |proxy| proxy.pace_requests(VERY_SLOW_LINE)).await;
+    let url = format!("ring://127.0.0.1:0?peers={}", first.address());
+    let limited_url = format!("{url}&join_timeout=20s");
+    let speed_up = speed_up_after_the_default_limit(&proxy);
+    let (third, limited, ()) = tokio::join!(Ring::join(&url), Ring::join(&limited_url), speed_up);
+    let error = limited.unwrap_err();
+    assert!(error.message().contains("an earlier hand-over has"), "{error}");
+    until(&third.unwrap(), PATIENCE, is_whole(3)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci: it is slow"]
+async fn declare_lost_waits_for_its_hand_over() {
+    let first = Ring::join("ring://127.0.0.1:0?copies=2").await.unwrap();
+    let url = format!("ring://127.0.0.1:0?peers={}", first.address());
+    let (_second, proxy) = behind_proxy(&first, |_| {}).await;
+    let lost = [Ring::join(&url).await.unwrap(), Ring::join(&url).await.unwrap()];
+    until(&first, PATIENCE, is_whole(4)).await;
+    fill(&first).await;
+    proxy.pace_requests(VERY_SLOW_LINE);
+    join_all(lost.iter().map(Ring::close)).await;
+    until(&first, PATIENCE, |status| status.waiting_for.len() == 2).await;
+    let addresses = lost.map(|peer| peer.address().to_string());
+    let (declared, ()) =
+        tokio::join!(first.declare_lost(&addresses), speed_up_after_the_default_limit(&proxy));
+    declared.unwrap();
 }

@@ -93,6 +93,8 @@ pub struct PeerUrl {
     pub ring: RingUrl,
     /// How long a leave may take (`leave_timeout`). Without it, a leave goes on while it makes progress.
     pub leave_timeout: Option<Duration>,
+    /// Whether the URL has `join_timeout`. Without it, a join waits for a hand-over while that makes progress.
+    pub names_join_timeout: bool,
     /// Whether a client starts although it finds no ring (`start_when_down`).
     pub starts_when_down: bool,
     /// The secret that some peers still have, while the ring changes to another one (`old_secret`). An empty one is none.
@@ -181,8 +183,9 @@ impl PeerUrl {
                 "lost_after must be 3s at least: shorter silences happen in a healthy ring",
             ));
         }
+        let names_join_timeout = parameters.text("join_timeout").is_some();
         // The replacements of a silent majority can join only after that time.
-        if lost == Lost::Silent && parameters.text("join_timeout").is_none() {
+        if lost == Lost::Silent && !names_join_timeout {
             ring.join_timeout += lost_after;
         }
         let evicts = choice(parameters, "evict", &[("none", false), ("oldest", true)])?;
@@ -199,6 +202,7 @@ impl PeerUrl {
         }
         Ok(Self {
             ring,
+            names_join_timeout,
             starts_when_down,
             leave_timeout: parameters.duration("leave_timeout")?,
             old_secret: parameters.text("old_secret").filter(|secret| !secret.is_empty()).map(str::to_owned),

@@ -21,6 +21,7 @@ mod channel;
 mod checks;
 mod command;
 mod counting;
+mod deadline;
 mod entries;
 mod events;
 mod hosted;
@@ -59,6 +60,7 @@ pub use ponos_ring_model::stateful::Mode;
 
 pub use self::channel::{Announcement, Channel};
 pub use self::command::ExecuteOptions;
+use self::deadline::Deadline;
 pub use self::entries::Entries;
 pub use self::events::{RingEvent, RingEventKind};
 pub use self::inbox::{ChannelEvent, PeerId};
@@ -277,22 +279,31 @@ impl Ring {
                 extensions: Mutex::default(),
             }),
         };
+        ring.wait_until_joined(&all).await?;
+        Ok(ring)
+    }
+
+    async fn wait_until_joined(&self, url: &PeerUrl) -> Result<()> {
         let began = time::now();
-        let late = time::now() + all.ring.join_timeout;
-        while !ring.peer(|peer| peer.has_joined())? {
-            if all.starts_when_down && time::since(began) >= BRIEFLY.min(all.ring.join_timeout) {
-                let why = ring.peer(|peer| peer.missing())?;
+        let mut deadline = Deadline::after(url.ring.join_timeout);
+        while !self.peer(|peer| peer.has_joined())? {
+            if url.starts_when_down && time::since(began) >= BRIEFLY.min(url.ring.join_timeout) {
+                let why = self.peer(|peer| peer.missing())?;
                 tracing::warn!(target: "ponos::ring", "this client starts without its ring, and keeps looking: {why}");
                 break;
             }
-            let missing = |peer: &Process| (time::now() >= late).then(|| Error::unavailable(peer.missing()));
-            if let Some(error) = ring.peer(|peer| peer.finder.refusal().or_else(|| missing(peer)))? {
-                ring.close().await;
+            // A ring takes in no member during a hand-over.
+            if !url.names_join_timeout {
+                deadline.note_progress(self.peer(|peer| peer.moving_partitions())?);
+            }
+            let missing = |peer: &Process| deadline.has_passed().then(|| Error::unavailable(peer.missing()));
+            if let Some(error) = self.peer(|peer| peer.finder.refusal().or_else(|| missing(peer)))? {
+                self.close().await;
                 return Err(error);
             }
             time::sleep(AGAIN).await;
         }
-        Ok(ring)
+        Ok(())
     }
 
     /// Waits until the peer has ended.
@@ -387,9 +398,10 @@ impl Ring {
     pub async fn declare_lost(&self, peers: &[String]) -> Result<()> {
         let gone = async {
             let lost = self.peer(|peer| peer.declare_lost(peers))??;
-            let late = time::now() + self.shared.url.join_timeout;
+            let mut deadline = Deadline::after(self.shared.url.join_timeout);
             while self.peer(|peer| peer.has_any(&lost))? {
-                if time::now() >= late {
+                deadline.note_progress(self.peer(|peer| peer.moving_partitions())?);
+                if deadline.has_passed() {
                     return Err(Error::unavailable(
                         "the other members have not agreed: all of them have to be there",
                     ));

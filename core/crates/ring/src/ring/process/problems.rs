@@ -246,14 +246,23 @@ impl Process {
         })
     }
 
-    /// Why it has not.
+    /// How many partitions the current hand-over has still to move.
+    pub(in super::super) fn moving_partitions(&self) -> usize {
+        let is_moving = self.peer.view().is_some_and(|view| view.is_moving());
+        if is_moving { self.peer.unmoved() } else { 0 }
+    }
+
+    /// Why the join has not ended.
     pub(in super::super) fn missing(&self) -> String {
         let mut why = self.problems();
         if self.peer.view().is_some() {
-            why.insert(
-                0,
-                "the ring has not taken this peer in: most of its members have to be there".to_owned(),
-            );
+            let cause = match self.moving_partitions() {
+                0 => "most of its members have to be there".to_owned(),
+                count => format!(
+                    "an earlier hand-over has {count} partitions still to move (raise join_timeout if it is only slow)"
+                ),
+            };
+            why.insert(0, format!("the ring has not taken this peer in: {cause}"));
             let silent = self.status().members.into_iter().filter(|member| !member.live);
             // The obstacle names them too, with the cure that fits.
             let silent = silent.filter(|_| self.obstacle().is_none());
