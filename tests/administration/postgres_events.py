@@ -324,8 +324,9 @@ def the_rights_are_revoked(site):
 @event()
 def the_schema_gets_another_owner(site):
     site.sql("CREATE ROLE heir; GRANT heir TO shop")
-    # It may lose a deadlock against a transaction of the application.
-    until_passes(lambda: site.sql("REASSIGN OWNED BY shop TO heir"))
+    # It may lose a deadlock against a transaction of the application. Without a pause, a series of those
+    # lets some writes through but not every heartbeat, and then a worker has to stop its handlers.
+    until_passes(lambda: site.sql("REASSIGN OWNED BY shop TO heir"), poll_seconds=3)
 
 
 @event(keeps_tasks=False)
