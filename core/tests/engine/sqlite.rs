@@ -16,6 +16,11 @@ fn sql(file: &SqliteFile, statement: &str) -> Option<i64> {
     statement.query_row([], |row| row.get(0)).optional().expect("it runs")
 }
 
+/// Notices that cannot be read count as missed.
+fn garble_notices(file: &SqliteFile) {
+    sql(file, "CREATE TRIGGER garble AFTER INSERT ON commits BEGIN UPDATE commits SET notices = x'3f'; END");
+}
+
 #[tokio::test]
 async fn a_value_changes_between_small_and_large_and_leaves_nothing_behind() -> Result<()> {
     let file = SqliteFile::new();
@@ -59,14 +64,33 @@ async fn a_client_that_has_missed_notices_finds_the_delayed_event_among_them() -
     let client = Ponos::open(&file.url()).await?;
     let stream = client.stream("s").await?;
     let publisher = Ponos::open(&file.url()).await?;
-    // Notices that cannot be read count as missed.
-    sql(&file, "CREATE TRIGGER garble AFTER INSERT ON commits BEGIN UPDATE commits SET notices = x'3f'; END");
+    garble_notices(&file);
     let options = ponos::stream::PublishOptions::default().delay(Duration::from_millis(300));
     publisher.stream("s").await?.publish_with("t", "late", options).await?;
     publisher.close().await;
     sql(&file, "DROP TRIGGER garble");
     let mut reader = stream.reader_with(ReaderOptions::default().from(Start::First)).await?;
     assert!(matches!(soon("the event", reader.next()).await, Some(Ok(Item::Event(_)))));
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_request_fails_when_its_reply_may_be_among_missed_notices() -> Result<()> {
+    let file = SqliteFile::new();
+    let client = Ponos::open(&file.url()).await?;
+    let stream = client.stream("s").await?;
+    let other_client = Ponos::open(&file.url()).await?;
+    let other = other_client.stream("s").await?;
+    let mut reader = other.reader_with(ReaderOptions::default().from(Start::First)).await?;
+    let miss_a_notice = async {
+        soon("the request", reader.next()).await;
+        garble_notices(&file);
+        other.publish("t", "missed").await
+    };
+    let request = soon("the error", stream.request("t", "?", Duration::from_secs(3_600)));
+    let (reply, published) = tokio::join!(request, miss_a_notice);
+    published?;
+    assert_eq!(reply.map_err(|error| error.kind()), Err(ErrorKind::Unavailable));
     Ok(())
 }
 

@@ -46,6 +46,35 @@ async fn a_write_is_shown_when_it_returns_also_by_a_server_with_older_data() -> 
     Ok(())
 }
 
+/// Without `INFO`, no script can see that the server has restarted.
+#[tokio::test]
+#[ignore = "make ci: it kills a process"]
+async fn a_client_that_only_reads_begins_a_generation_after_a_hidden_restore() -> Result<()> {
+    let mut server = SavedServer::start("hidden");
+    server.run("ACL SETUSER default -info");
+    let writer = Ponos::open(&server.url()).await?;
+    let written = writer.map("m").await?;
+    written.set("k", "kept").await?;
+    server.save();
+    written.set("k", "lost").await?;
+    writer.close().await;
+    let line = Proxy::start(server.port()).await;
+    let reader = Ponos::open(&line.url()).await?;
+    let map = reader.map("m").await?;
+    let before = map.position();
+
+    line.close();
+    server.restore();
+    server.run("ACL SETUSER default -info");
+    line.open();
+    until("the older value", async || {
+        Ok::<_, ponos::Error>(map.get("k").is_some_and(|value| value == "kept"))
+    })
+    .await?;
+    assert!(map.position().generation > before.generation, "{:?} after {before:?}", map.position());
+    Ok(())
+}
+
 /// The server has done a write and has answered, but the message that shows it never comes, because the server is set back.
 #[tokio::test]
 #[ignore = "make ci: it kills a process"]
