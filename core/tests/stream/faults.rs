@@ -567,6 +567,21 @@ async fn a_server_with_older_data_is_told_to_readers_and_groups() -> Result<()> 
     Ok(())
 }
 
+/// After a real restart, a heartbeat mostly notices it first. So this changes the run that the stream has stored.
+#[tokio::test]
+async fn a_publish_that_is_the_first_call_in_another_run_begins_a_generation() -> Result<()> {
+    let server = RedisServer::start();
+    let client = Ponos::open(&server.url()).await?;
+    let stream = client.stream("s").await?;
+    let before = stream.publish("t", "x").await?;
+    let change_run = "local head = redis.call('HGET', KEYS[1], '')
+        return redis.call('HSET', KEYS[1], '', head:sub(1, 72) .. struct.pack('>I8', 1) .. head:sub(81))";
+    assert_eq!(server.command(&["EVAL", change_run, "1", "ponos:{s}:s:s:i"]), ":0\r\n");
+    let after = stream.publish("t", "y").await?;
+    assert!(after.generation > before.generation && after.seq == 2, "{after} after {before}");
+    Ok(())
+}
+
 /// A restarted server begins a new generation. Events that were published before keep their ids in every answer.
 #[tokio::test]
 #[ignore = "make ci: it kills a process"]
