@@ -223,7 +223,7 @@ impl Ring {
     ///
     /// Other parameters are `advertise` (where others reach this peer, if it listens at `0.0.0.0`), `copies` (on how many peers each key is
     /// kept, default 3), `partitions`, `id`, `zone`, `weight`, `timeout`, `join_timeout`, `max_value` and `max_memory`; see [`RingUrl`]. `leave_timeout` limits
-    /// [`Ring::leave`].
+    /// [`Ring::leave`]. Unless the URL sets `join_timeout`, the join also waits for an earlier hand-over while that makes progress.
     ///
     /// *Errors*: `Invalid` for a bad URL or file of peers, or if the address stays in use for half a second; `Unavailable` if the peer is not in a ring after `join_timeout`: the
     /// message says who was not there, or why it has refused. *Consistency*: when this returns, the peer is a member and takes calls; the keys that it is to keep come later, see
@@ -400,11 +400,14 @@ impl Ring {
             let lost = self.peer(|peer| peer.declare_lost(peers))??;
             let mut deadline = Deadline::after(self.shared.url.join_timeout);
             while self.peer(|peer| peer.has_any(&lost))? {
-                deadline.note_progress(self.peer(|peer| peer.moving_partitions())?);
+                let moving_partitions = self.peer(|peer| peer.moving_partitions())?;
+                deadline.note_progress(moving_partitions);
                 if deadline.has_passed() {
-                    return Err(Error::unavailable(
-                        "the other members have not agreed: all of them have to be there",
-                    ));
+                    let cause = match moving_partitions {
+                        0 => "the other members have not agreed",
+                        _ => "the hand-over between the other members makes no progress",
+                    };
+                    return Err(Error::unavailable(format!("{cause}: all of them have to be there")));
                 }
                 time::sleep(AGAIN).await;
             }
