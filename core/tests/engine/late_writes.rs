@@ -4,7 +4,7 @@
 use ponos::{Ponos, Result};
 use ponos_test_support::{Log, Proxy, RedisServer};
 
-use crate::topology::eventually;
+use crate::topology::{eventually, warnings};
 
 fn rights_in_the_manual() -> &'static str {
     let page = include_str!("../../../docs/connecting.md");
@@ -36,7 +36,7 @@ async fn count_through_a_late_proxy(rights: &str) -> Result<(i64, bool)> {
     eventually("only the new connections are left", || connections() == 2).await;
 
     let count = map.incr("counter", 0).await?;
-    let has_warned = log.lines().iter().any(|line| line.starts_with("WARN") && line.contains("+client|kill"));
+    let has_warned = warnings(&log, &["may be applied twice", "+info and +client|kill"]) > 0;
     Ok((count.value, has_warned))
 }
 
@@ -48,7 +48,9 @@ async fn it_is_applied_once_with_the_rights_that_the_manual_names() -> Result<()
 
 #[tokio::test]
 async fn a_client_warns_if_it_may_not_close_its_old_connection() -> Result<()> {
-    let rights = format!("{} -client|kill", rights_in_the_manual());
-    assert_eq!(count_through_a_late_proxy(&rights).await?, (2, true));
+    for missing in ["client|kill", "info"] {
+        let rights = format!("{} -{missing}", rights_in_the_manual());
+        assert_eq!(count_through_a_late_proxy(&rights).await?, (2, true), "without {missing}");
+    }
     Ok(())
 }

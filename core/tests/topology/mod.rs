@@ -31,7 +31,7 @@ pub(crate) async fn eventually(what: &str, holds: impl Fn() -> bool) {
 }
 
 /// How many warnings have all these words.
-fn warnings(log: &Log, words: &[&str]) -> usize {
+pub(crate) fn warnings(log: &Log, words: &[&str]) -> usize {
     log.lines()
         .iter()
         .filter(|line| line.starts_with("WARN") && words.iter().all(|word| line.contains(word)))

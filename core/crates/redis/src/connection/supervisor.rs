@@ -197,9 +197,7 @@ impl Supervisor {
     /// Puts a new connection to use.
     fn take_over(&self, session: &Arc<Session>, before: Option<&Session>) {
         let before = before.filter(|_| self.role == Role::Commands);
-        if let Some(before) =
-            before.filter(|before| before.run == session.run && before.run != 0 && before.hello.id != 0)
-        {
+        if let Some(before) = before {
             close_at_server(before, session);
         }
         // A host name may lead to another server by now.
@@ -213,16 +211,31 @@ impl Supervisor {
 
 /// A proxy may still hold a write of the `old` connection. If that arrived after its retry, it would be applied twice.
 fn close_at_server(old: &Session, new: &Session) {
+    let knows_runs = old.run != 0 && new.run != 0;
+    if knows_runs && old.run != new.run {
+        return;
+    }
     let server = old.name.clone();
     let has_lost_answers = old.mux.has_lost_answers();
-    let warn_if_refused = move |answer| {
-        if has_lost_answers && matches!(answer, Err(Failure::Refused(_))) {
+    let warn = move |cause: &str| {
+        if has_lost_answers {
             ponos_engine::log!(
                 warn,
                 server,
-                "the server refuses to close a lost connection, so a write that a proxy has delayed may be applied twice; \
-                 grant the right +client|kill to users that write"
+                cause,
+                "a lost connection cannot be closed at the server, so a write that a proxy has delayed may be applied twice; \
+                 users that write need the rights +info and +client|kill"
             );
+        }
+    };
+    // After a restart of the server, the same id names a connection of another program.
+    if !knows_runs || old.hello.id == 0 {
+        warn("the server does not tell its run_id, or the id of the connection");
+        return;
+    }
+    let warn_if_refused = move |answer| {
+        if let Err(Failure::Refused(refusal)) = answer {
+            warn(refusal.code());
         }
     };
     let command = redis::cmd("CLIENT").arg("KILL").arg("ID").arg(old.hello.id).get_packed_command();
