@@ -3,6 +3,8 @@
 import hashlib
 import hmac
 import itertools
+import os
+import signal
 from base64 import b64encode
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -88,6 +90,27 @@ class Database:
             WHERE locktype = 'advisory' AND mode = 'ShareLock' AND objsubid = 1 AND application_name = %s"""
         until(lambda: len(self.rows(marked, self.schema)) == len(self.sessions()) == 2, "two marked sessions")
         return self.sessions()
+
+    @contextmanager
+    def frozen(self, sessions: list[int]) -> Iterator[None]:
+        """Stops sessions between two statements. One that stops in a commit keeps locks for which all others wait."""
+
+        def send(number: signal.Signals) -> None:
+            for pid in sessions:
+                os.kill(pid, number)
+
+        def stop_if_idle() -> bool:
+            send(signal.SIGSTOP)
+            busy = self.rows("SELECT FROM pg_stat_activity WHERE pid = ANY(%s) AND state <> 'idle'", sessions)
+            if busy:
+                send(signal.SIGCONT)
+            return not busy
+
+        try:
+            until(stop_if_idle, "idle sessions")
+            yield
+        finally:
+            send(signal.SIGCONT)
 
     def end_sessions(self) -> None:
         for pid in self.sessions():

@@ -1,6 +1,5 @@
 """An applier that is killed, frozen or of an older release holds up nobody."""
 
-import os
 import signal
 import time
 
@@ -75,12 +74,9 @@ def test_a_client_gives_up_a_session_of_the_server_that_hangs(db):
     with ponos.sync.open(db.url(timeout=None)) as client:
         counts = client.map("counts")
         counts.incr("other")
-        frozen = db.wait_for_both_sessions()
-        for pid in frozen:
-            os.kill(pid, signal.SIGSTOP)
-        try:
+        sessions = db.wait_for_both_sessions()
+        # This call waits until the client has set up its second session.
+        counts.incr("other")
+        with db.frozen(sessions):
             until(lambda: len(db.sessions()) == 4, "new sessions")
             assert counts.incr("n").value == 1
-        finally:
-            for pid in frozen:
-                os.kill(pid, signal.SIGCONT)

@@ -1,8 +1,6 @@
 """Notifications cost the database's other users nothing, and no client depends on them."""
 
-import os
 import re
-import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
@@ -191,16 +189,12 @@ def test_a_listener_that_falls_silent_delays_no_task_for_good(db):
     with ponos.sync.open(db.url(listen_url=db.server.url)) as client, ponos.sync.open(writers_url) as writer:
         _notes = client.map("notes")
         (listener,) = until(lambda: listeners(db), "a listener")
-        os.kill(listener, signal.SIGSTOP)
-        try:
-            with client.pool("jobs").work({"echo": lambda job: job.payload}):
-                for _ in range(3):
-                    began = time.monotonic()
-                    assert writer.pool("jobs").enqueue("echo", b"x").result(timeout=HANG_SECONDS) == b"x"
-                    print(f"a task has taken {time.monotonic() - began:.2f} s")
-                    assert time.monotonic() - began < (2 if IS_FULL else HANG_SECONDS)
-        finally:
-            os.kill(listener, signal.SIGCONT)
+        with db.frozen([listener]), client.pool("jobs").work({"echo": lambda job: job.payload}):
+            for _ in range(3):
+                began = time.monotonic()
+                assert writer.pool("jobs").enqueue("echo", b"x").result(timeout=HANG_SECONDS) == b"x"
+                print(f"a task has taken {time.monotonic() - began:.2f} s")
+                assert time.monotonic() - began < (2 if IS_FULL else HANG_SECONDS)
 
 
 def test_an_idle_producer_sends_nothing_and_a_worker_sends_heartbeats(db, client):
