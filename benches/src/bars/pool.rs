@@ -4,7 +4,7 @@ use super::{Bar, Figure, GET, RATE, RUST, at_most, bar, rate, within};
 
 const ASYNQ: &str = "asynq";
 const BULLMQ: &str = "bullmq";
-const FAILOVER: &str = "from kill -9 of a worker until its task runs again (one run)";
+const FAILOVER: &str = "from kill -9 of a worker until its task runs again";
 const ENQUEUE: &str = "enqueue callers=64";
 const PROCESS: &str = "process concurrency=64";
 
