@@ -70,3 +70,17 @@ fn a_founder_goes_over_to_the_ring_whose_beginning_it_has_missed() {
     peer.turn(Arc::new(without_it.clone()));
     assert_eq!(peer.view_id(), Some(without_it.id()), "the hand-over waits for it");
 }
+
+#[test]
+fn after_a_split_the_changes_of_a_peer_that_was_given_up_lose() {
+    let version = |peer: &Peer, key: &'static str| peer.held(&Key::from(key)).expect("it is kept").version;
+    let mut peer = peer(5, &[("set", 0), ("changed", 1)]);
+    let set = version(&peer, "set");
+    let changed = version(&peer, "changed");
+
+    let other_part = ring(16, &[5]).moving(vec![member(7)]).settled().forced(1);
+    peer.turn(Arc::new(other_part));
+
+    assert_eq!(version(&peer, "set"), set);
+    assert!(version(&peer, "changed") < changed, "the other part may have another value with that version");
+}

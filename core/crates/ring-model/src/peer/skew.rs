@@ -75,3 +75,7 @@ impl Peer {
         }
     }
 }
+
+#[cfg(test)]
+#[path = "skew_tests.rs"]
+mod tests;

@@ -1,0 +1,25 @@
+//! Which heartbeats a peer ignores because of the sender's clock.
+
+use super::super::super::layout::Member;
+use super::super::super::message::{Beat, Echo};
+use super::super::super::placement::Seat;
+use super::super::super::stamp::Stamp;
+use super::super::{Moment, Rules};
+use super::*;
+
+const NOW_MS: u64 = 1_700_000_000_000;
+
+fn verdict_on_heartbeat(age_ms: u64, is_behind: bool) -> Verdict {
+    let member = Member { id: 1, seat: Seat { name: 1, weight: 1, zone: 1 } };
+    let mut peer = Peer::new(member, Rules::default());
+    peer.now = Moment { here: 1_000, wall: NOW_MS };
+    let body = Body::Beat(Beat { is_behind, ..peer.hello() }, Echo::default());
+    peer.check_clock(2, &Message { view: None, stamp: Stamp::at(NOW_MS - age_ms), body })
+}
+
+#[test]
+fn a_sender_whose_clock_is_behind_is_ignored_when_it_ignores_this_peer() {
+    assert_eq!(verdict_on_heartbeat(AHEAD + 1, true), Verdict::Skewed);
+    assert_eq!(verdict_on_heartbeat(AHEAD + 1, false), Verdict::Accepted, "the heartbeat is only late");
+    assert_eq!(verdict_on_heartbeat(AHEAD, true), Verdict::Accepted, "the sender ignores a third peer");
+}
