@@ -150,6 +150,7 @@ impl World {
             }
             WaitCause::Paused => pool.resume(&whose).await.unwrap(),
             WaitCause::RunningLimit => {
+                assert!(why.count >= why.limit, "a full limit counts the tasks that fill it: {why:?}");
                 pool.limit(&whose, Limit { running: None, ..limit.unwrap() }).await.unwrap();
             }
             WaitCause::RateLimit => pool.limit(&whose, Limit { rate: None, ..limit.unwrap() }).await.unwrap(),
