@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
-use ponos::pool::{Limit, Rate, TaskFilter, TaskOptions, TaskState, Whose};
+use ponos::pool::{Limit, PoolOptions, Rate, TaskFilter, TaskOptions, TaskState, Whose};
 use ponos::{MetricsOptions, Pool};
 use ponos_sim::fault::{Cause, Failover, Fault};
 use ponos_sim::net::Net;
@@ -227,5 +227,32 @@ fn a_rolling_deploy_that_lowers_a_limit_runs_each_task_once_and_in_order() {
         for key in (0..PART_COUNT).map(|part| Some(format!("key{part}"))) {
             assert!(runs.matching(|run| run.key == key).is_sorted_by_key(|run| &run.id), "{key:?}");
         }
+    });
+}
+
+#[test]
+fn each_part_replaces_a_killed_worker_after_the_configured_lease() {
+    const LEASE_MS: u64 = 1_000;
+    stage_on(Cluster, 1, 2, &[], async |net| {
+        let runs = Runs::default();
+        let start = async |number: usize| {
+            let client = connect(&net, number).await;
+            let options = PoolOptions::default().parts(PART_COUNT).lease(ms(LEASE_MS));
+            let pool = client.pool_with(POOL_NAME, options).await.unwrap();
+            let worker = runs.work(&pool, number, WORKER_CONCURRENCY).await;
+            (client, pool, worker)
+        };
+        let (_client, pool, _killed) = start(0).await;
+        for part in 0..PART_COUNT {
+            in_part(&pool, part).enqueue("plain", "60000").await.unwrap();
+        }
+        sleep(ms(2_000)).await;
+        let _survivor = start(1).await;
+        sleep(ms(2_000)).await;
+        assert_eq!(runs.by_part(|run| run.worker == 1), [0; PART_COUNT]);
+
+        net.kill(0);
+        sleep(ms(2 * LEASE_MS)).await;
+        assert_eq!(runs.by_part(|run| run.worker == 1), [1; PART_COUNT]);
     });
 }
