@@ -1,4 +1,5 @@
 //! An event comes again after its pause, at whatever moment that ends.
+#![allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
@@ -12,6 +13,7 @@ use ponos::engine::{Engine, MapEngine, MapId, Reply, Sink};
 use ponos::{Bytes, Item, Ponos, Result, Settings};
 use ponos_test_support::soon;
 use tokio::sync::oneshot;
+use tokio::time::Instant;
 
 /// An engine on which a millisecond passes between any two readings of the clock, as on a busy machine.
 struct Ticking {
@@ -49,7 +51,7 @@ impl Engine for Ticking {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_event_comes_again_if_its_pause_ends_just_before_the_sink_waits() -> Result<()> {
     let settings = Settings::parse("memory://ticking")?;
     let memory = memory::open("ticking", settings.max_value, settings.log_len);
@@ -65,7 +67,11 @@ async fn an_event_comes_again_if_its_pause_ends_just_before_the_sink_waits() -> 
         stream.publish("t", "x").await?;
         let first = next().await;
         first.nack_after(Duration::from_millis(pause)).await?;
+        let given_back = Instant::now();
         let again = next().await;
+        // Without a timer for the event, the sink would still find it when it wakes for its next report, after seconds.
+        let waited = given_back.elapsed();
+        assert!(waited < Duration::from_secs(1), "a pause of {pause} ms took {waited:?}");
         assert_eq!((again.id(), again.count()), (first.id(), 2));
         again.ack().await?;
     }
