@@ -102,8 +102,8 @@ async fn main() -> ExitCode {
     let servers = Servers::default();
     let mut report = Report::default();
     for language in languages {
-        if language == Language::Kotlin && matches!(share, Share::Quick) {
-            continue; // Its driver needs a JDK.
+        if language != Language::Rust && matches!(share, Share::Quick) {
+            continue; // Its driver needs the installed package.
         }
         // A language that is not installed is a failure: silence would look like success.
         match Program::prepare(language, &root) {
@@ -176,7 +176,7 @@ fn engines(language: Language, file: &File, scenario: &Scenario, share: Share) -
 
 fn is_quick(language: Language, scenario: &Scenario, engine: Engine) -> bool {
     let is_simple_engine = matches!(engine, Engine::Memory | Engine::Sqlite | Engine::Redis);
-    is_simple_engine && language != Language::Kotlin && !scenario.real_time && !scenario.disturbs_processes()
+    is_simple_engine && language == Language::Rust && !scenario.real_time && !scenario.disturbs_processes()
 }
 
 fn actors(language: Language, scenario: &Scenario, engine: Engine) -> Vec<String> {
