@@ -61,7 +61,7 @@ libraries() (
     for library in "$built"/deps/lib{_ponos,ponos_node,ponos_uniffi}."$suffix"; do
         if [ "$library" -nt "$built/last-packaged" ]; then rm "$library"; fi
     done
-    tools/huge-pages.sh cargo build --target-dir "$builds" --profile "$profile" --lib "${crates[@]}"
+    cargo build --target-dir "$builds" --profile "$profile" --lib "${crates[@]}"
     touch "$built/last-packaged"
 )
 
