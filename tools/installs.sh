@@ -105,6 +105,7 @@ installs() {
 
 sdist() {
     enter python python-sdist
+    tar -xOf "$PONOS"/target/packages/ponos-[0-9]*.tar.gz --wildcards '*/PKG-INFO' | sed -n '/](\.\.\//p' | diff /dev/null -
     pip install "$PONOS"/target/packages/ponos-[0-9]*.tar.gz
     prints_what_the_page_says
 }

@@ -17,8 +17,13 @@ version=$(cargo pkgid --package ponos | sed 's/.*[#@]//')
 module=goproxy/github.com/ponos-dev/ponos-go/@v/v$version.zip
 
 sdist() {
-    rm -f "$packages"/ponos-[0-9]*.tar.gz
-    .venv/bin/maturin sdist --manifest-path bindings-python/Cargo.toml --out "$packages"
+    local name=ponos-$version
+    rm -rf "$packages"/ponos-[0-9]*.tar.gz "${staging:?}/$name"
+    .venv/bin/maturin sdist --manifest-path bindings-python/Cargo.toml --out "$staging"
+    # PyPI shows the README that is in PKG-INFO, and maturin copies its relative links as they are.
+    tar -xf "$staging/$name.tar.gz" -C "$staging"
+    python3 tools/packaging/readme.py "$staging/$name/PKG-INFO"
+    tar --format=pax -czf "$packages/$name.tar.gz" -C "$staging" "$name"
 }
 
 # Each crate as a registry takes it, and all of them in one archive, in which they find each other by path.
