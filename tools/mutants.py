@@ -6,8 +6,10 @@ usage: tools/mutants.py [TEXT…]    only those whose name or test has one of th
 
 The tests pass on the tree as it is, or there is nothing to learn: that is seen to first. A file is put back as it was,
 whatever happens. Ends with 1 if a change was not noticed.
+A test that hangs has noticed the change. It is printed as "hung", because a busy machine can also make a test that slow.
 """
 
+import enum
 import json
 import os
 import pathlib
@@ -18,13 +20,21 @@ import time
 import tomllib
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-LIMIT = 300  # seconds: a test that hangs has noticed
+HANG_SECONDS = 300
 TESTS_FAILED = 100  # an exit code of nextest
 ENVIRONMENT = {**os.environ, "PATH": f"{os.environ['PATH']}:{ROOT}/target/programs/bin"}
 
 
 class NoAnswer(Exception):
     """A test says nothing about a change: it does not compile, say."""
+
+
+class Verdict(enum.Enum):
+    """How a test has ended, with the word that the report has for its mutant."""
+
+    PASSED = "MISSED"
+    FAILED = "noticed"
+    HUNG = "hung"
 
 
 def run(command: list[str], limit: float | None = None) -> tuple[int | None, str]:
@@ -48,8 +58,8 @@ def run(command: list[str], limit: float | None = None) -> tuple[int | None, str
                 os.killpg(process.pid, signal.SIGTERM)  # nextest passes it on to its tests
 
 
-def passes(program: str, test: str) -> bool:
-    """Whether the tests of a program pass that have this text in their names."""
+def run_tests(program: str, test: str) -> Verdict:
+    """Runs the tests of a program that have this text in their names."""
     package, _, target = program.partition("::")
     if package == "ponos-sim":
         # Each change needs a build, and an optimised one takes longer than it saves.
@@ -60,10 +70,11 @@ def passes(program: str, test: str) -> bool:
     code, said = run([*command, "--no-run"])
     if code != 0:
         raise NoAnswer(f"it does not compile:\n{said}")
-    code, said = run([*command, "--fail-fast", test], LIMIT)
-    if code not in (0, TESTS_FAILED, None):
+    code, said = run([*command, "--fail-fast", test], HANG_SECONDS)
+    verdicts = {0: Verdict.PASSED, TESTS_FAILED: Verdict.FAILED, None: Verdict.HUNG}
+    if code not in verdicts:
         raise NoAnswer(f"the test {test} of {program} did not run:\n{said}")
-    return code == 0
+    return verdicts[code]
 
 
 def generate_scripts() -> None:
@@ -73,16 +84,16 @@ def generate_scripts() -> None:
         raise NoAnswer(f"the scripts cannot be generated:\n{said}")
 
 
-def noticed(mutant: dict[str, str]) -> bool:
+def try_mutant(mutant: dict[str, str]) -> Verdict:
     path = ROOT / mutant["file"]
     text = path.read_text()
     try:
         path.write_text(text.replace(mutant["find"], mutant["put"]))
         generate_scripts()
-        return not passes(mutant["program"], mutant["test"])
+        return run_tests(mutant["program"], mutant["test"])
     except NoAnswer as why:
         print(why)
-        return False
+        return Verdict.PASSED
     finally:
         path.write_text(text)
         generate_scripts()
@@ -112,7 +123,7 @@ def check_names(mutants: list[dict[str, str]]) -> None:
 def check_tests(mutants: list[dict[str, str]]) -> None:
     """Sees to it that what is to notice the changes is content without them."""
     for program, test in sorted({(mutant["program"], mutant["test"]) for mutant in mutants}):
-        if not passes(program, test):
+        if run_tests(program, test) is not Verdict.PASSED:
             raise NoAnswer(f"it fails without any change: {program} {test}")
 
 
@@ -138,12 +149,9 @@ def main() -> None:
     missed = 0
     for mutant in mutants:
         began = time.monotonic()
-        caught = noticed(mutant)
-        missed += not caught
-        print(
-            f"{'noticed' if caught else 'MISSED '} {time.monotonic() - began:4.0f} s  {mutant['name']}",
-            flush=True,
-        )
+        verdict = try_mutant(mutant)
+        missed += verdict is Verdict.PASSED
+        print(f"{verdict.value:7} {time.monotonic() - began:4.0f} s  {mutant['name']}", flush=True)
     sys.exit(1 if missed else 0)
 
 
