@@ -101,7 +101,9 @@ class Rust(Compiled):
             is_normal = any(use["kind"] is None for use in each["dep_kinds"])
             if is_normal and each["pkg"] in self.artifacts:
                 flags.append(f"--extern={each['name']}={self.artifacts[each['pkg']]['filenames'][0]}")
-        output("rustdoc", *flags, target["src_path"], RUSTC_BOOTSTRAP="1", CARGO_PKG_VERSION=version())
+        # The sources read these variables, which cargo would set.
+        variables = {"CARGO_CRATE_NAME": target["name"], "CARGO_PKG_VERSION": version()}
+        output("rustdoc", *flags, target["src_path"], RUSTC_BOOTSTRAP="1", **variables)
         return dict(json.loads((self.scratch / f"{target['name']}.json").read_text()))
 
 
