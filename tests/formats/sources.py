@@ -78,7 +78,8 @@ def migrated_redis(version: Version, folder: Path) -> Iterator[str]:
 @contextmanager
 def export_on_redis(version: Version, folder: Path) -> Iterator[str]:
     with fixture.running() as server:
-        server.restore({key: value for key, value in fixture.load(version).items() if "{shop}" not in key})
+        # The export also has the scopes of the parts, such as `shop#0of3~27`.
+        server.restore({key: value for key, value in fixture.load(version).items() if "{shop" not in key})
         import_saved_export(version, server.url)
         yield server.url
 

@@ -15,6 +15,9 @@ ANY = "*"
 # What a pool has at some moments only, by the last letter of its key: idle workers, their signals, and the notes from their reports.
 MOMENTARY = {("i", "i"), ("i", "s"), ("t", "Y")}
 
+# The objects that `write.py` creates only from 0.4.0 on.
+NEWER_OBJECTS = {"session", "visit", "workflows", "spread"}
+
 
 def numbers(layout, text):
     """The numbers at the front of a value, and the rest. Times and random ids differ between runs."""
@@ -123,12 +126,19 @@ def without_history(keys: fixture.Keys) -> fixture.Keys:
     }
 
 
+def of_objects(keys):
+    """Without the key of the alarms, which belongs to no object. Releases before 0.4.0 never read it."""
+    return {key: value for key, value in without_history(keys).items() if key != "ponos:alarms{all}"}
+
+
 @pytest.fixture(scope="module")
-def written():
-    keys = without_history(fixture.written_by(sys.executable))
-    # Earlier releases never read this key, which belongs to no object.
-    del keys["ponos:alarms{all}"]
-    return keys
+def all_written():
+    return of_objects(fixture.written_by(sys.executable))
+
+
+@pytest.fixture(scope="module")
+def written(all_written):
+    return {key: value for key, value in all_written.items() if NEWER_OBJECTS.isdisjoint(key.split(":"))}
 
 
 @pytest.mark.parametrize("kind", ["m", "s", "g", "p"], ids=["maps", "streams", "groups", "consumers"])
@@ -151,3 +161,9 @@ def test_a_pool_with_durable_functions_has_the_keys_of_format_4(written):
     assert pool_layout(written) >= saved
     # Letters that 0.3.0 ignores: the archive, and failing steps.
     assert {letter for _, _, letter in pool_layout(written) - saved} == set("IJE")
+
+
+def test_parts_and_workflows_have_the_keys_of_0_4_0(all_written):
+    saved = of_objects(fixture.load("0.4.0"))
+    assert all_written.keys() == saved.keys()
+    assert pool_layout(all_written) == pool_layout(saved)

@@ -1,6 +1,7 @@
 """What each release has stored opens whole, and the work in it goes on."""
 
 import asyncio
+import collections
 import contextlib
 import itertools
 import time
@@ -201,6 +202,90 @@ async def test_durable_functions(client: ponos.Client) -> None:
     async with pool.work({"order": resume, "invoice": lambda job: job.payload * 2}):
         await order.signal("approval", "ann")
         assert await order.result() == ["receipt", "ann", "Köln", 42]
+
+
+@on_saved_data(since="0.4.0")
+async def test_stored_limits_and_times_to_live(client):
+    century = 36_500 * 86_400
+    shop = client.scope("shop")
+    assert dict(await shop.map("session", codec=ponos.json)) == {"user": "ann"}
+    session = await client.map_info("shop", "session")
+    assert session.ttl == century
+    assert session.expires > time.time()
+    visit = await shop.stream("visit", codec=ponos.json)
+    info = await visit.info()
+    assert (info.max_len, info.max_bytes, info.max_age) == (3, 50_000, century / 2)
+    assert (info.when_behind, info.sliding_ttl) == ("reject", century)
+    with pytest.raises(ponos.LimitedError):
+        await visit.publish("t", "one too many")
+    async with visit.sink("slow") as sink:
+        assert [event.value for event in await take(sink, 3)] == ["home", "cart", "pay"]
+
+
+@on_saved_data(since="0.4.0")
+async def test_records_and_failing_steps(client):
+    pool = await client.scope("shop").pool("workflows", codec=ponos.json)
+    report = pool.task("t.report")
+    assert await report.payload() == "input of report"
+    assert [(step.name, step.state) for step in await report.checkpoints()] == [("render", "done")]
+    [step] = await pool.task("t.transfer").checkpoints()
+    assert (step.name, step.failures) == ("pay", 1)
+    assert "the bank refuses" in step.error
+    assert ("transfer", "waiting") in [(group.kind, group.state) for group in await pool.error_groups()]
+
+
+@on_saved_data(since="0.4.0")
+async def test_compensation_mailboxes_and_on_dead(client):
+    pool = await client.scope("shop").pool("workflows", codec=ponos.json)
+    effects = asyncio.Queue()
+
+    async def saga(job):
+        receipt = await job.once("reserve", lambda: effects.put("reserved again"))
+        await job.start("audit", "audit", "detached", task_id="audit", detached=True)
+        try:
+            await job.wait("payment")
+        except ponos.ConflictError:
+            await job.once("release", lambda: effects.put(f"released {receipt}"))
+            raise
+
+    async def basket(job):
+        first = await job.next_message("add")
+        await job.wait("checkout")
+        return [first, await job.next_message("add")]
+
+    async def export_failed(job):
+        await effects.put(f"{(await job.dead_letter()).id} failed with the {job.payload}")
+
+    handlers = {"saga": saga, "basket": basket, "export_failed": export_failed}
+    async with pool.work(handlers, defaults={"saga": {"compensates": True}}):
+        await pool.task("t.basket").signal("checkout", None)
+        assert await pool.task("t.basket").result() == ["pen", "ink"]
+        assert {await effects.get(), await effects.get()} == {
+            "released receipt",
+            "t.export failed with the input of export",
+        }
+        await asyncio.gather(pool.task("t.saga").result(), return_exceptions=True)
+    assert (await pool.task("t.saga").info()).state == "cancelled"
+    assert (await pool.task("t.audit").info()).state == "queued"
+
+
+@on_saved_data(since="0.4.0")
+async def test_a_pool_and_a_stream_with_parts(client):
+    shop = client.scope("shop")
+    pool = await shop.pool("spread", codec=ponos.json)
+    assert (await pool.info()).parts == 3
+    assert [(limit.kind, limit.running) for limit in await pool.limits()] == [("echo", 2)]
+    async with pool.work({"echo": lambda job: job.payload}):
+        assert [await pool.task(f"t:tenant{number}.own").result() for number in range(12)] == list(range(12))
+    stream = await shop.stream("spread", codec=ponos.json)
+    assert (await stream.info()).parts == 3
+    values = collections.defaultdict(list)
+    async with stream.sink("counter", order="key") as sink:
+        for _ in range(12):
+            event = await anext(sink)
+            values[event.key].append(event.value)
+            await event.ack()
+    assert values == {f"k{number}": [number, number + 6] for number in range(6)}
 
 
 @pytest.mark.parametrize("release", fixture.releases(sources.FIRST_WITH_SQL))

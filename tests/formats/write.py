@@ -157,6 +157,79 @@ async def write_durable(client: Any) -> None:
             await reach(task, "waiting")
 
 
+async def write_lifetimes(client: Any) -> None:
+    """What 0.4.0 has added to maps and streams: stored limits, and a time to live for the whole object."""
+    shop = client.scope("shop")
+    session = await shop.map("session", codec=ponos.json, ttl=CENTURY)
+    await session.set("user", "ann")
+    limits = {"max_len": 3, "max_bytes": 50_000, "max_age": CENTURY / 2, "when_behind": "reject"}
+    visit = await shop.stream("visit", codec=ponos.json, sliding_ttl=CENTURY, **limits)
+    await (await visit.sink("slow")).close()
+    for page in ("home", "cart", "pay"):
+        await visit.publish("t", page)
+
+
+async def write_workflows(client: Any) -> None:
+    """What 0.4.0 has added to durable functions: compensation, mailboxes, failing steps, records and `on_dead`."""
+    pool = await client.scope("shop").pool("workflows", codec=ponos.json)
+
+    async def succeed() -> str:
+        return "receipt"
+
+    async def refuse() -> None:
+        raise ValueError("the bank refuses")
+
+    async def saga(job: Any) -> None:
+        await job.once("reserve", succeed)
+        await job.start("audit", "audit", "detached", task_id="audit", detached=True)
+        await job.wait("payment")
+
+    async def basket(job: Any) -> None:
+        await job.next_message("add")
+        await job.wait("checkout")
+
+    async def transfer(job: Any) -> None:
+        await job.once("pay", refuse, retries=1, retry_after=CENTURY / 2, retry_after_max=CENTURY)
+
+    async def report(job: Any) -> str:
+        return str(await job.once("render", succeed))
+
+    async def export(job: Any) -> None:
+        await refuse()
+
+    handlers = {"saga": saga, "basket": basket, "transfer": transfer, "report": report, "export": export}
+    defaults = {"saga": {"compensates": True}, "export": {"retries": 0, "on_dead": "export_failed"}}
+    states = {
+        "saga": "waiting",
+        "basket": "waiting",
+        "transfer": "waiting",
+        "report": "done",
+        "export": "dead",
+    }
+    tasks = {kind: await pool.enqueue(kind, f"input of {kind}", task_id=kind) for kind in handlers}
+    for item in ("pen", "ink"):
+        await tasks["basket"].notify("add", item)
+    async with pool.work(handlers, defaults=defaults, keep_done_for=CENTURY, keep_dead_for=CENTURY):
+        for kind, state in states.items():
+            await reach(tasks[kind], state)
+        while not (await pool.find(kind="export_failed")).tasks:
+            await asyncio.sleep(0.01)
+    # No worker runs, so the compensation is still to be done.
+    await tasks["saga"].cancel()
+
+
+async def write_parts(client: Any) -> None:
+    """What 0.4.0 has added for many shards: a pool and a stream with parts, and a limit that spans them."""
+    shop = client.scope("shop")
+    pool = await shop.pool("spread", codec=ponos.json, parts=3)
+    await pool.limit_kind("echo", running=2)
+    stream = await shop.stream("spread", codec=ponos.json, parts=3)
+    await (await stream.sink("counter", order="key")).close()
+    for number in range(12):
+        await pool.enqueue("echo", number, task_id="own", tenant=f"tenant{number}")
+        await stream.publish("t", number, key=f"k{number % 6}")
+
+
 async def main(url: str) -> None:
     logging.disable(logging.ERROR)  # a handler fails on purpose
     client = await ponos.open(url)
@@ -166,6 +239,10 @@ async def main(url: str) -> None:
         await write_controls(client)
     if hasattr(client, "backup"):
         await write_durable(client)
+    if hasattr(notes, "try_set"):
+        await write_lifetimes(client)
+        await write_workflows(client)
+        await write_parts(client)
     held = [await write_pool(client, notes)] if hasattr(client, "pool") else []
     held.append(await write_streams(client, notes))
     await notes.set("written", time.time())
