@@ -75,7 +75,7 @@ free_seeds() {
 
 real_time() {
     export PONOS_QUIET=1 PONOS_KILLS=10 PONOS_TASKS=100000
-    # A call whose cost grows with this backlog takes longer. Some calls take over 5 ms: see benches/results/faults.md.
+    # A call whose cost grows with this backlog takes longer. The first calls of a script come close: see benches/results/faults.md.
     export PONOS_SLOW_CALL=25000
     # The bounds are promises about the code that users run, which is optimised.
     rust_tests --run-ignored=all --profile real-time --release --package ponos --test integration
