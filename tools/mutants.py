@@ -5,7 +5,7 @@ usage: tools/mutants.py [TEXT…]    only those whose name or test has one of th
        tools/mutants.py --check    only whether each change can still be made, and `make ci` has its test
 
 The tests pass on the tree as it is, or there is nothing to learn: that is seen to first. A file is put back as it was,
-whatever happens. Ends with 1 if a change was not noticed.
+whatever happens. Ends with 1 if a change was not noticed, or its test did not run.
 A test that hangs has noticed the change. It is printed as "hung", because a busy machine can also make a test that slow.
 """
 
@@ -35,6 +35,7 @@ class Verdict(enum.Enum):
     PASSED = "MISSED"
     FAILED = "noticed"
     HUNG = "hung"
+    NOT_RUN = "NOT RUN"
 
 
 def run(command: list[str], limit: float | None = None) -> tuple[int | None, str]:
@@ -93,7 +94,7 @@ def try_mutant(mutant: dict[str, str]) -> Verdict:
         return run_tests(mutant["program"], mutant["test"])
     except NoAnswer as why:
         print(why)
-        return Verdict.PASSED
+        return Verdict.NOT_RUN
     finally:
         path.write_text(text)
         generate_scripts()
@@ -150,7 +151,7 @@ def main() -> None:
     for mutant in mutants:
         began = time.monotonic()
         verdict = try_mutant(mutant)
-        missed += verdict is Verdict.PASSED
+        missed += verdict in (Verdict.PASSED, Verdict.NOT_RUN)
         print(f"{verdict.value:7} {time.monotonic() - began:4.0f} s  {mutant['name']}", flush=True)
     sys.exit(1 if missed else 0)
 
