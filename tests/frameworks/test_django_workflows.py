@@ -49,6 +49,26 @@ with transaction.atomic():
     review.enqueue(1)
     welcome.get_backend().app.open_sync().pool.enqueue_many("of_the_pool", [1])
 """
+TELLS_A_TASK = """
+import logging, sys, ponos.sync
+from django.db import connection, transaction
+from shop.tasks import app, review
+
+logging.basicConfig(stream=sys.stdout)
+pool = app.open_sync().pool
+added = review.enqueue(1)
+added.task.signal("outside", True)
+with transaction.atomic():
+    ponos.sync.submit(connection, pool.task(added.id).signal_statement("submitted", True))
+    transaction.on_commit(lambda: pool.task(added.id).notify("after_commit", True))
+print("MISTAKE")
+with transaction.atomic():
+    pool.task(added.id).signal("approval", True)
+    added.task.notify("inbox", True)
+    added.cancel()
+    transaction.set_rollback(True)
+print("STATE", added.info().state)
+"""
 ENQUEUES_IN_A_HANDLER = """
 import asyncio, logging, sys, ponos.sync
 from django.db import transaction
@@ -100,6 +120,15 @@ def test_only_an_enqueue_that_misses_the_transaction_is_warned_of(database):
     assert "rollback" not in before
     assert "'review' was added within atomic(), and stays after a rollback" in after
     assert "'of_the_pool' was added within atomic()" in after
+
+
+def test_only_a_message_to_a_task_that_misses_the_transaction_is_warned_of(database):
+    before, after = manage("shell", "--command", TELLS_A_TASK).split("MISTAKE")
+    assert "rollback" not in before
+    assert "a signal was sent within atomic(), and stays after a rollback" in after
+    assert "a message was sent to a task within atomic()" in after
+    assert "a cancel was sent to a task within atomic()" in after
+    assert "STATE cancelled" in after
 
 
 def test_a_url_that_the_program_assigns_stays(database):

@@ -9,12 +9,12 @@ from typing import Any
 from asgiref.sync import sync_to_async
 from django.db import close_old_connections, connections, reset_queries
 
-from .. import App, Client, Pool, json, sync
+from .. import App, Client, Codec, Pool, json, sync
 from ..app.awaiting import on_event_loop
 from ..app.connection import Connection
-from ..values.declared import warn_once
-from .database import close_before_maintenance, is_within_own_atomic, url_of
+from .database import close_before_maintenance, url_of
 from .options import BackendOptions
+from .rollback import add_warnings, warn_of_enqueue
 
 
 class ProjectApp(App[Any]):
@@ -33,7 +33,7 @@ class ProjectApp(App[Any]):
         self._url_of_settings: str | None = None
         self._update_url()
         if settings.enqueue_on_commit:
-            self.middleware._before_store = _warn_within_atomic
+            self.middleware._before_store = warn_of_enqueue
         self.middleware.around_handler(_clean_up_connections)
         if settings.database is not None:
             close_before_maintenance(self.close_sync)
@@ -48,6 +48,12 @@ class ProjectApp(App[Any]):
         self._update_url()
         return super().open_sync()
 
+    def _pool_of(self, client: Any, codec: Codec[Any] | None) -> Any:
+        pool = super()._pool_of(client, codec)
+        if self._settings.enqueue_on_commit:
+            add_warnings(pool)
+        return pool
+
     def _update_url(self) -> None:
         """The test runner changes the settings. With the old URL, the worker of a test would take real tasks."""
         if self._settings.database is None:
@@ -57,15 +63,6 @@ class ProjectApp(App[Any]):
         if url != self._url_of_settings:
             self.url = url
             self._url_of_settings = url
-
-
-def _warn_within_atomic(kind: str) -> None:
-    """The call cannot wait for the commit, because its caller may wait for the result."""
-    if is_within_own_atomic():
-        warn_once(
-            f"a task {kind!r} was added within atomic(), and stays after a rollback: "
-            "use enqueue_in(connection, ...) or transaction.on_commit"
-        )
 
 
 def _clean_up_connections(job: object) -> object:
