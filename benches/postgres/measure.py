@@ -29,6 +29,8 @@ STEADY_TASKS_PER_SECOND = 200
 LIGHT_TASKS_PER_SECOND = 4
 ENQUEUE_SECONDS = 3
 OVERLOAD_SECONDS = 60
+#: It has to be below what the slowest machine can run, or the best rate is already that of an overload.
+FIRST_OFFERED_TASKS_PER_SECOND = 400.0
 #: More than a pool keeps by default.
 TASKS_TO_FILL_RETENTION = 110_000
 PAYLOAD = json.dumps({"sent": 0, "data": "x" * 100})
@@ -175,7 +177,7 @@ class Bench:
     def overload(self) -> Iterator[Sample]:
         # From then on each task also deletes an old one. Both rates have to include that work.
         self.fill(TASKS_TO_FILL_RETENTION)
-        offered = 1_000.0
+        offered = FIRST_OFFERED_TASKS_PER_SECOND
         best = 0.0
         with self.workers() as runs:
             wait_for_silence(runs)
