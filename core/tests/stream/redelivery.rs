@@ -51,10 +51,11 @@ impl Engine for Ticking {
     }
 }
 
-#[tokio::test(start_paused = true)]
-async fn an_event_comes_again_if_its_pause_ends_just_before_the_sink_waits() -> Result<()> {
-    let settings = Settings::parse("memory://ticking")?;
-    let memory = memory::open("ticking", settings.max_value, settings.log_len);
+/// Gives an event back with this pause, and returns how long it takes to come again.
+async fn time_until_it_comes_again(pause: Duration) -> Result<Duration> {
+    let name = format!("ticking-{}", pause.as_millis());
+    let settings = Settings::parse(&format!("memory://{name}"))?;
+    let memory = memory::open(&name, settings.max_value, settings.log_len);
     let client = Ponos::with_engine(settings, Arc::new(Ticking { memory, clock: AtomicU64::new(1) }));
     let stream = client.stream("s").await?;
     let sink = stream.sink("g").await?;
@@ -62,18 +63,25 @@ async fn an_event_comes_again_if_its_pause_ends_just_before_the_sink_waits() -> 
         Some(Ok(Item::Event(event))) => event,
         other => panic!("no event: {other:?}"),
     };
-    // Each pause ends at another reading of the clock.
-    for pause in 1..=16 {
-        stream.publish("t", "x").await?;
-        let first = next().await;
-        first.nack_after(Duration::from_millis(pause)).await?;
-        let given_back = Instant::now();
-        let again = next().await;
+    stream.publish("t", "x").await?;
+    let first = next().await;
+    first.nack_after(pause).await?;
+    let given_back = Instant::now();
+    let again = next().await;
+    let waited = given_back.elapsed();
+    assert_eq!((again.id(), again.count()), (first.id(), 2));
+    again.ack().await?;
+    client.close().await;
+    Ok(waited)
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_event_comes_again_if_its_pause_ends_just_before_the_sink_waits() -> Result<()> {
+    // Each pause ends at another reading of the clock. The sink reads it many times before it first waits.
+    for pause_ms in 1..=64 {
+        let waited = time_until_it_comes_again(Duration::from_millis(pause_ms)).await?;
         // Without a timer for the event, the sink would still find it when it wakes for its next report, after seconds.
-        let waited = given_back.elapsed();
-        assert!(waited < Duration::from_secs(1), "a pause of {pause} ms took {waited:?}");
-        assert_eq!((again.id(), again.count()), (first.id(), 2));
-        again.ack().await?;
+        assert!(waited < Duration::from_secs(1), "a pause of {pause_ms} ms took {waited:?}");
     }
     Ok(())
 }
