@@ -29,7 +29,7 @@ STEADY_TASKS_PER_SECOND = 200
 LIGHT_TASKS_PER_SECOND = 4
 ENQUEUE_SECONDS = 3
 OVERLOAD_SECONDS = 60
-#: It has to be below what the slowest machine can run, or the best rate is already that of an overload.
+#: On a machine that cannot run this many, the best rate is already that of an overload.
 FIRST_OFFERED_TASKS_PER_SECOND = 400.0
 #: More than a pool keeps by default.
 TASKS_TO_FILL_RETENTION = 110_000
