@@ -23,7 +23,7 @@ endif
 override ONLY := $(value ONLY)
 export ONLY
 
-TIER := python3 -B tools/tiers/main.py
+TIER := python3 -B tools/test/tiers/main.py
 # In `make ci` and `make test-full`, a test that cannot run is a failure.
 ci test-full: export STRICT ?= 1
 
@@ -31,13 +31,13 @@ help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z -]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 toolchains:
-	@tools/setup.sh toolchains
+	@tools/setup/programs.sh toolchains
 
 develop: ## build the libraries and put them in place, for plain pytest, npm test and go test
-	@tools/develop.sh
+	@tools/packaging/develop.sh
 
 setup: toolchains ## install all programs of make ci ahead of time; each tier also installs its own
-	@tools/setup.sh $$($(TIER) ci --programs)
+	@tools/setup/programs.sh $$($(TIER) ci --programs)
 
 demo: ## run the departures demo, consumers killed on the way: [LANG=rust|python|node|go|all] [URL=sqlite://flights.db|postgres://…|redis://…] [ARGS=--dashboard|…]
 	@tools/demo.sh $(DEMO) $(ARGS)
@@ -69,22 +69,22 @@ verify: toolchains ## check format, lints, docs, types, released APIs, tree rule
 	@$(TIER) verify
 
 generate: ## write anew what follows from bindings-core/src/api, the Lua sources, docs/programs and benches/results
-	@tools/generate.sh
+	@tools/generate/all.sh
 
 docs: ## build the manual as a site, with the reference of each language, into target/manual/site: [BUILT=1]
 	@$(if $(BUILT),,$(MAKE) --no-print-directory package)
-	@tools/manual.sh
+	@tools/docs/site.sh
 
 fix: ## mend what verify can mend
-	@tools/fix.sh
+	@tools/lint/fix.sh
 
 bench: ## measure, beside peers: [ARGS="maps|streams|pools|queues|durable|sqlite|postgres|rings|apps|calls|jvm|servers|shards|operator|costs ROUNDS"]
-	@tools/bench.sh $(ARGS)
+	@tools/bench/run.sh $(ARGS)
 
 soak: ## run the long randomised tests: [ARGS=…]
-	@tools/setup.sh nextest redis ip
+	@tools/setup/programs.sh nextest redis ip
 	@PONOS_POOL_SEEDS=10000 cargo test --release -p ponos-pool-model random_commands -- --include-ignored
-	@PONOS_WHY_SEEDS=3000 tools/sim.sh test --profile long why:: causes::
+	@PONOS_WHY_SEEDS=3000 tools/test/sim.sh test --profile long why:: causes::
 	@PONOS_SCRIPT_SEEDS=600 cargo test --release -p ponos --test integration pool_script:: -- --include-ignored
 	@PONOS_QUIET=1 PONOS_KILLS=10 cargo test --release -p ponos --test integration soon::failover:: -- --include-ignored --nocapture
 	@PONOS_QUIET=1 cargo test --release -p ponos --test integration -- --include-ignored --nocapture --test-threads 1 handover:: work_goes_on_soon
@@ -94,24 +94,24 @@ soak: ## run the long randomised tests: [ARGS=…]
 	@ulimit -n 20000; cargo test --release -p ponos --test integration a_hundred_peers -- --ignored --nocapture
 	@PONOS_FILTERS=100000 cargo test --release -p ponos-apps --test apps knows_all_filters -- --include-ignored
 	@PONOS_FUZZ=1000000 PONOS_SEED=$$(date +%s) cargo test -p ponos-ring --lib wire::fuzz_tests:: -- --include-ignored
-	@tools/sim.sh ring --seeds 66667 # nine minutes of faults each: 10,000 simulated hours
-	@cargo run --release -p ponos-tests --bin soak -- $(ARGS)
+	@tools/test/sim.sh ring --seeds 66667 # nine minutes of faults each: 10,000 simulated hours
+	@cargo run --release -p ponos-soak --bin soak -- $(ARGS)
 	@$(MAKE) --no-print-directory package # the peers of the next one are the installed packages and the Rust driver
 	@cargo build --release -p ponos-tests --bin driver
-	@cargo run --release -p ponos-tests --bin soak_ring -- $(ARGS)
+	@cargo run --release -p ponos-soak --bin soak_ring -- $(ARGS)
 	@PONOS_QUIET=1 PONOS_TASKS=1000000 cargo test --release -p ponos --test integration soon::many:: -- --include-ignored --nocapture --test-threads 1
 
 mutants: ## try small wrong changes that a test has to notice; leaves the tree as it was: [ARGS=part of a name]
-	@tools/setup.sh nextest redis postgres
-	@python3 tools/mutants.py $(if $(ARGS),'$(ARGS)')
+	@tools/setup/programs.sh nextest redis postgres
+	@python3 tools/test/mutants/main.py $(if $(ARGS),'$(ARGS)')
 
 package: toolchains ## build the packages, and install them under target/; or only build them: [TARGET=linux-x64|linux-arm64|linux-x64-musl|macos-arm64|windows-x64]
-	@tools/package.sh all '$(PLATFORM)'
-	@$(if $(PLATFORM),,tools/install.sh all)
+	@tools/packaging/package.sh all '$(PLATFORM)'
+	@$(if $(PLATFORM),,tools/packaging/install.sh all)
 
 record: ## put this version on record for later releases: API listings, stored data and an export
-	@tools/setup.sh redis postgres mypy frameworks jdk
-	@tools/record.sh
+	@tools/setup/programs.sh redis postgres mypy frameworks jdk
+	@tools/release/record.sh
 
 release: toolchains ## build the packages with all optimisations, the sdist, the crates and the tagged repository ponos-go
-	@tools/release.sh
+	@tools/release/release.sh

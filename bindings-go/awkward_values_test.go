@@ -16,7 +16,7 @@ const hangLimit = 5 * time.Minute
 
 // awkwardValues is the table that the tests of all languages share.
 func awkwardValues() (table map[string]any) {
-	ok(0, unmarshalExact(ok(os.ReadFile(InRepository("tests/vectors/values.json"))), &table, false))
+	ok(0, unmarshalExact(ok(os.ReadFile(InRepository("tests/spec/vectors/values.json"))), &table, false))
 	return table
 }
 

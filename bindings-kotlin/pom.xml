@@ -1,10 +1,10 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Built by tools/kotlin.sh, which then adds the native library to the jar. -->
+<!-- Built by tools/packaging/kotlin.sh, which then adds the native library to the jar. -->
 <project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.github.ponos-dev</groupId>
   <artifactId>ponos</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <name>Ponos</name>
   <description>Replicated maps, event streams, worker pools and quorum rings for Kotlin</description>
   <url>https://github.com/ponos-dev/ponos</url>

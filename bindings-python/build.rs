@@ -5,7 +5,7 @@ fn main() {
     if std::env::var("CARGO_CFG_TARGET_OS").is_ok_and(|os| os == "macos") {
         println!("cargo::rustc-link-arg-cdylib=-Wl,-undefined,dynamic_lookup");
     }
-    // `tools/package.sh` chooses another linker, which cargo does not see.
+    // `tools/packaging/package.sh` chooses another linker, which cargo does not see.
     println!("cargo::rerun-if-env-changed=PONOS_LINKER");
     println!("cargo::rerun-if-env-changed=PONOS_GLIBC");
     if let Ok(linker) = std::env::var("PONOS_LINKER") {

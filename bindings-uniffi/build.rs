@@ -1,4 +1,4 @@
-//! Has the library linked again when `tools/package.sh` chooses another linker, which cargo does not see.
+//! Has the library linked again when `tools/packaging/package.sh` chooses another linker, which cargo does not see.
 
 fn main() {
     println!("cargo::rerun-if-env-changed=PONOS_LINKER");

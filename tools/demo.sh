@@ -77,8 +77,8 @@ prepare() {
     if [ -d "$installed/$language" ]; then
         echo "demo: $language as installed in target/installed/$language; make package renews it"
     else
-        tools/package.sh "$language"
-        tools/install.sh "$language"
+        tools/packaging/package.sh "$language"
+        tools/packaging/install.sh "$language"
     fi
     if [ "$language" = python ]; then
         return
@@ -107,7 +107,7 @@ program() {
 own_server() {
     local port folder=$logs/redis
     port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
-    tools/setup.sh redis
+    tools/setup/programs.sh redis
     mkdir -p "$folder"
     "${PONOS_REDIS_SERVER:-redis-server}" --bind 127.0.0.1 --port "$port" --dir "$folder" \
         --save '' --appendonly no >"$folder/log" 2>&1 &

@@ -38,9 +38,9 @@ jobs:
       - uses: ./.github/actions/toolchains
       - run: brew install bash redis
       - run: |
-          tools/setup.sh pytest
-          tools/package.sh python,node,go
-          tools/install.sh python,node,go
+          tools/setup/programs.sh pytest
+          tools/packaging/package.sh python,node,go
+          tools/packaging/install.sh python,node,go
           cargo build --package ponos-tests --bins
           target/debug/scenarios --quick
 
@@ -78,7 +78,7 @@ jobs:
       - name: Python
         run: |
           pip install target/packages/*.whl pytest
-          pytest tests/windows/native
+          pytest tests/system/windows/native
       - name: Node
         working-directory: target/packages
         run: |

@@ -43,14 +43,14 @@ jobs:
       - if: runner.os == 'Linux'
         run: sudo apt-get update && sudo apt-get install --yes redis-server
       - if: runner.os == 'macOS'
-        run: brew install bash redis # tools/installs.sh needs a newer bash than Apple's
+        run: brew install bash redis # tools/test/installs.sh needs a newer bash than Apple's
       - name: Build the packages, install them as docs/install.md says, and run its program
         run: |
-          PONOS_TRIAL=1 tools/release.sh
-          for language in go python node kotlin rust; do tools/installs.sh installs "$language" package; done
+          PONOS_TRIAL=1 tools/release/release.sh
+          for language in go python node kotlin rust; do tools/test/installs.sh installs "$language" package; done
       - name: Run the scenarios on the installed packages
         run: |
-          tools/install.sh all
+          tools/packaging/install.sh all
           cargo build --package ponos-tests --bins
           target/debug/scenarios
       - uses: actions/upload-artifact@v5
@@ -118,7 +118,7 @@ jobs:
           PONOS_GO_REPOSITORY: ${{ matrix.registry == 'go' && 'target/ponos-go' || '' }}
         run: |
           mv target/packages/linux-x64/* target/packages
-          tools/release.sh
+          tools/release/release.sh
           mkdir target/pypi
           cp target/packages/{*.whl,*/*.whl,ponos-[0-9]*.tar.gz} target/pypi
       - if: matrix.registry == 'pypi'

@@ -132,21 +132,21 @@ fn bullmq(root: &Path) -> Peer {
     let (program, folder) = (root.join("benches/peers/bullmq.mjs"), root.join("target/peers"));
     copy(&program, &folder.join("bullmq.mjs"));
     let peer = Peer::new("bullmq", Path::new("node"), &folder, &["bullmq.mjs", "{port}"]);
-    Peer { needs: (folder.join("node_modules/bullmq"), "tools/bench.sh"), ..peer }
+    Peer { needs: (folder.join("node_modules/bullmq"), "tools/bench/run.sh"), ..peer }
 }
 
 fn arq(root: &Path) -> Peer {
     let folder = root.join("target/peers/arq");
     copy(&root.join("benches/peers/arq_tasks.py"), &folder.join("arq_tasks.py"));
     let peer = Peer::new("arq", Path::new("python3"), &folder, &["arq_tasks.py", "{port}"]);
-    Peer { needs: (folder.join("arq"), "tools/bench.sh"), ..peer }
+    Peer { needs: (folder.join("arq"), "tools/bench/run.sh"), ..peer }
 }
 
 fn python_queue(root: &Path, name: &'static str) -> Peer {
     let folder = root.join("target/peers").join(name);
     copy(&root.join("benches/peers/python_queues.py"), &folder.join("python_queues.py"));
     let peer = Peer::new(name, Path::new("python3"), &folder, &["python_queues.py", name, "{port}"]);
-    Peer { needs: (folder.join(name), "tools/bench.sh"), ..peer }
+    Peer { needs: (folder.join(name), "tools/bench/run.sh"), ..peer }
 }
 
 /// A program in a folder of `benches`, on the installed Python package.
@@ -162,7 +162,7 @@ fn their_python(root: &Path, folder: &str, name: &'static str) -> Peer {
     let environment = vec![("PYTHONPATH".to_owned(), packages.display().to_string())];
     let program = format!("with_{name}.py");
     let peer = Peer::new(name, Path::new("python3"), &root.join("benches").join(folder), &[&program]);
-    Peer { needs: (packages, "tools/bench.sh"), environment, ..peer }
+    Peer { needs: (packages, "tools/bench/run.sh"), environment, ..peer }
 }
 
 /// Durable functions. Each program starts the server that it needs.

@@ -62,7 +62,7 @@ const PATIENCE: Duration = Duration::from_secs(20);
 
 impl NatsServer {
     fn start(root: &Path) -> Result<Self, String> {
-        let program = program(root).ok_or("there is no nats-server; tools/bench.sh says why")?;
+        let program = program(root).ok_or("there is no nats-server; tools/bench/run.sh says why")?;
         let port = free_port();
         let folder = env::temp_dir().join(format!("ponos-bench-nats-{port}"));
         let child = Command::new(&program)
@@ -102,7 +102,7 @@ impl Drop for NatsServer {
     }
 }
 
-/// The nats-server that is named, on the path, where Debian has it, or fetched by tools/bench.sh.
+/// The nats-server that is named, on the path, where Debian has it, or fetched by tools/bench/run.sh.
 fn program(root: &Path) -> Option<PathBuf> {
     if let Some(named) = env::var_os("PONOS_NATS_SERVER") {
         return Some(PathBuf::from(named));

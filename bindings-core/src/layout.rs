@@ -1,7 +1,7 @@
 //! What the packed form is made of: the byte in front of each value, and the heads of events and items; and the limits that all
 //! languages share.
 //!
-//! `tools/apigen` reads this file, so that what packs and reads in Go, Node and Kotlin always has the same numbers in the same places.
+//! `tools/generate/apigen` reads this file, so that what packs and reads in Go, Node and Kotlin always has the same numbers in the same places.
 
 /// Nothing.
 pub const NIL: u8 = 0;

@@ -2,7 +2,7 @@ module github.com/ponos-dev/ponos-go/otelponos
 
 go 1.24.0
 
-require github.com/ponos-dev/ponos-go v0.4.0
+require github.com/ponos-dev/ponos-go v0.5.0
 
 require (
 	go.opentelemetry.io/otel v1.41.0

@@ -45,7 +45,7 @@ private fun inMemory(run: suspend (Client) -> Unit) = story("memory://${UUID.ran
 class AwkwardValuesTest {
     private val json = Codec.json<JsonElement>()
     private val table =
-        json.decode(File(System.getenv("PONOS_ROOT"), "tests/vectors/values.json").readBytes()).jsonObject
+        json.decode(File(System.getenv("PONOS_ROOT"), "tests/spec/vectors/values.json").readBytes()).jsonObject
     private val codecs = listOf(json, cipher("json", json), envelope(json))
     private val other: JsonElement = JsonPrimitive("other")
     private val card = SecretCard("a secret holder", 1970670598291982290)

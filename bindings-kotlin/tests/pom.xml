@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A project that depends on the installed jar. tools/kotlin.sh compiles tests, drivers, examples and benchmarks with it. -->
+<!-- A project that depends on the installed jar. tools/packaging/kotlin.sh compiles tests, drivers, examples and benchmarks with it. -->
 <project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.github.ponos-dev</groupId>

@@ -10,7 +10,9 @@ import { ROOT } from "./tree.mjs";
 const HANG_MS = 300_000;
 const LIMIT = { timeout: HANG_MS };
 const exact = exactJson();
-const TABLE = Object.entries(exact.decode(readFileSync(join(ROOT, "tests/vectors/values.json"), "utf8")));
+const TABLE = Object.entries(
+  exact.decode(readFileSync(join(ROOT, "tests/spec/vectors/values.json"), "utf8")),
+);
 
 // It cannot read a value that has passed it by.
 const flip = (bytes) => Buffer.from(bytes).map((byte) => byte ^ 0xa5);

@@ -9,7 +9,7 @@ import ponos
 import pytest
 from ponos_testing.waiting import HANG_SECONDS
 
-TABLE = json.loads((Path(__file__).parents[2] / "tests/vectors/values.json").read_bytes())
+TABLE = json.loads((Path(__file__).parents[2] / "tests/spec/vectors/values.json").read_bytes())
 
 
 class Cipher:

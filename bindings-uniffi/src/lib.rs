@@ -4,7 +4,7 @@
 //! native memory in each call. uniffi exports no `unsafe fn`, so every function with an `address` relies on this: the
 //! caller lends `size` bytes there, and does not touch them until the function returns.
 //!
-//! After a change here, also of a doc comment, run `tools/kotlin.sh generate`.
+//! After a change here, also of a doc comment, run `tools/packaging/kotlin.sh generate`.
 #![allow(unsafe_code, reason = "it reads and writes memory that the caller lends")]
 
 use std::sync::LazyLock;

@@ -12,5 +12,5 @@ dependencies {
     implementation(platform("org.springframework.boot:spring-boot-dependencies:4.2.0"))
     implementation("org.springframework.boot:spring-boot-starter-webmvc")
     implementation(kotlin("reflect"))
-    implementation("io.github.ponos-dev:ponos:0.4.0")
+    implementation("io.github.ponos-dev:ponos:0.5.0")
 }

@@ -22,7 +22,7 @@
     <dependency>
       <groupId>io.github.ponos-dev</groupId>
       <artifactId>ponos</artifactId>
-      <version>0.4.0</version>
+      <version>0.5.0</version>
     </dependency>
   </dependencies>
 

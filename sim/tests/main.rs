@@ -1,4 +1,4 @@
-//! Tests in simulated time. `tools/sim.sh test` builds them so that a seed repeats its run.
+//! Tests in simulated time. `tools/test/sim.sh test` builds them so that a seed repeats its run.
 
 mod applier;
 mod causes;

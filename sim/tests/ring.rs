@@ -1,4 +1,4 @@
-//! Rings of peers through faults: no promise breaks. `tools/sim.sh ring` runs many more of them.
+//! Rings of peers through faults: no promise breaks. `tools/test/sim.sh ring` runs many more of them.
 
 use ponos_sim::ring::case::Case;
 use ponos_sim::ring::command::SEEDS;
@@ -6,7 +6,7 @@ use ponos_sim::ring::run::{Report, Story, run};
 
 const TEN_MINUTES: u64 = 600_000;
 
-/// Rings in which wrong changes show that few others notice: those of tools/mutants.toml. If the simulation changes, others do.
+/// Rings in which wrong changes show that few others notice: those of tools/test/mutants/mutants.toml. If the simulation changes, others do.
 const REGRESSIONS: [u64; 9] = [1, 2, 3, 7, 8, 12, 18, 26, 1_258];
 
 /// A ring whose peers reach their memory limit.
@@ -30,7 +30,11 @@ fn run_all(seeds: impl Iterator<Item = u64> + Clone + Send) -> Vec<(u64, Report)
 fn whatever_happens_to_a_ring_no_promise_breaks() {
     let mut reached = std::collections::BTreeMap::new();
     for (seed, report) in run_all((1..10).chain([FULL_PEERS])) {
-        assert!(report.broken.is_empty(), "tools/sim.sh ring --shrink --seed {seed}: {:#?}", report.broken);
+        assert!(
+            report.broken.is_empty(),
+            "tools/test/sim.sh ring --shrink --seed {seed}: {:#?}",
+            report.broken
+        );
         let probes = &report.history.probes;
         let measured = [
             ("acks", probes.acks.len() as u64),
@@ -64,7 +68,11 @@ fn whatever_happens_to_a_ring_no_promise_breaks() {
 #[test]
 fn no_promise_breaks_where_mistakes_show() {
     for (seed, report) in run_all(REGRESSIONS.into_iter()) {
-        assert!(report.broken.is_empty(), "tools/sim.sh ring --shrink --seed {seed}: {:#?}", report.broken);
+        assert!(
+            report.broken.is_empty(),
+            "tools/test/sim.sh ring --shrink --seed {seed}: {:#?}",
+            report.broken
+        );
     }
 }
 

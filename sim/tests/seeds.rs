@@ -1,6 +1,6 @@
 //! Runs without faults, and with one kind of them, in which nothing is broken.
 //!
-//! `tools/sim.sh` runs many more, with all kinds of faults.
+//! `tools/test/sim.sh` runs many more, with all kinds of faults.
 
 use ponos_sim::case::{Act, Case, Errand, Step};
 use ponos_sim::fault::{Climate, Fault, Trouble, Which};

@@ -35,7 +35,7 @@ const OLD_SCOPE: &str = "old-3938";
 /// When the reads begin, in milliseconds. No restart goes back to before the data.
 const BEGIN: u64 = 8_000;
 
-/// The settings of a pool, and a task that is done, as `tests/formats/format-2.json` has them.
+/// The settings of a pool, and a task that is done, as `tests/records/formats/format-2.json` has them.
 const OLD_SETTINGS: &[u8] = b"\x04\x88'\x04json\x02\x07default\x05large";
 const OLD_TASK: &[u8] =
     b"\0\0\0\0\0\0\0\x01?\x01\x06double\0\xa7\xeb\xa9\x90\xab4\x07\xee\xeb\xa9\x90\xab4\x01\x01\x0242";

@@ -56,7 +56,7 @@ fetch_rust() {
 }
 
 mingw_toolchain() {
-    tools/setup.sh mingw
+    tools/setup/programs.sh mingw
     # napi insists on a library of Node, although the addon finds all its functions when it is loaded.
     export LIBNODE_PATH=$PWD/target/toolchains/libnode
     mkdir -p "$LIBNODE_PATH"

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The installers of tools/setup.sh, one for each source of packages. To be sourced at the root, after path.sh.
+# The installers of tools/setup/programs.sh, one for each source of packages. To be sourced at the root, after path.sh.
 # shellcheck disable=SC2154 # path.sh sets $programs
 
 say() { printf 'setup: %s\n' "$*" >&2; }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The environment for the programs of tools/setup.sh, which follow the machine's own in PATH. To be sourced at the root.
+# The environment for the programs of tools/setup/programs.sh, which follow the machine's own in PATH. To be sourced at the root.
 
 programs=$PWD/target/programs
 export PATH=$PATH:/usr/sbin:$programs/bin

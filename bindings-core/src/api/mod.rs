@@ -1,6 +1,6 @@
 //! The public API, described once for all languages.
 //!
-//! `tools/apigen` reads the source of this folder and generates the code and the documentation of each
+//! `tools/generate/apigen` reads the source of this folder and generates the code and the documentation of each
 //! language from it (`make generate`). The compiler checks that it fits the core. The description has this form:
 //!
 //! - A struct around a type of the core is an **object**. Its alias is its name in the names of operations.

@@ -1,4 +1,4 @@
-//! The access rules of the dashboard's server. The pages have their tests in `tests/browser`.
+//! The access rules of the dashboard's server. The pages have their tests in `tests/system/dashboard`.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;

@@ -1,4 +1,4 @@
-//! `ponos metrics`. `tests/monitoring` has a real Prometheus scrape it.
+//! `ponos metrics`. `tests/system/monitoring` has a real Prometheus scrape it.
 
 use ponos::pool::TaskOptions;
 

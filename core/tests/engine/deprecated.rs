@@ -22,7 +22,7 @@ async fn disband_deletes_a_group() -> Result<()> {
     Ok(())
 }
 
-/// With both glob imports the name has to be one item, or this does not compile. `tools/api.sh` checks that both have it.
+/// With both glob imports the name has to be one item, or this does not compile. `tools/release/api.sh` checks that both have it.
 #[tokio::test]
 async fn the_builder_of_steps_is_not_ambiguous() -> Result<()> {
     use ponos::stream::*;

@@ -1,4 +1,4 @@
-//! Stored data that is older, newer or damaged. `tests/formats` has the data that real releases have written.
+//! Stored data that is older, newer or damaged. `tests/records` has the data that real releases have written.
 #![allow(
     clippy::disallowed_methods,
     clippy::unwrap_used,

@@ -1,4 +1,4 @@
-//! The numbers in the text for Prometheus. `tests/monitoring` gives that text to a real one.
+//! The numbers in the text for Prometheus. `tests/system/monitoring` gives that text to a real one.
 
 use ponos::pool::{TaskOptions, Whose};
 use ponos::stream::{SinkOptions, Start};

@@ -136,7 +136,7 @@ async fn a_wait_may_be_endless() {
 /// The calls of Rust carry bytes, so only the codec could change a value.
 #[test]
 fn the_awkward_values_of_all_languages_pass_through_the_codec() -> Result<()> {
-    let table: serde_json::Value = Json::decode(include_bytes!("../../../tests/vectors/values.json"))?;
+    let table: serde_json::Value = Json::decode(include_bytes!("../../../tests/spec/vectors/values.json"))?;
     let arrived: serde_json::Value = Json::decode(&Json::encode(&table)?)?;
     assert_eq!(arrived, table);
     assert_eq!(arrived["whole_numbers"][3], u64::MAX);

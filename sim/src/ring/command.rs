@@ -70,7 +70,10 @@ fn run_all(seeds: &Seeds) -> ExitCode {
         let report = run(&Case::new(seed, seeds.minutes * 60_000), Story::default());
         if let Some((invariant, seen)) = report.broken.first() {
             println!("seed {seed}: {invariant}: {seen}");
-            println!("  see it again: tools/sim.sh ring --minutes {} --seed {seed} --shrink", seeds.minutes);
+            println!(
+                "  see it again: tools/test/sim.sh ring --minutes {} --seed {seed} --shrink",
+                seeds.minutes
+            );
         }
         sums.lock().expect("no run panics while it holds this").add(&report);
     };

@@ -44,7 +44,7 @@ fn command(program: impl AsRef<Path>) -> Command {
 fn run(command: &mut Command) -> String {
     let output = command
         .output()
-        .unwrap_or_else(|error| panic!("{command:?}: {error}; run `tools/setup.sh postgres`"));
+        .unwrap_or_else(|error| panic!("{command:?}: {error}; run `tools/setup/programs.sh postgres`"));
     assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8_lossy(&output.stdout).trim().to_owned()
 }

@@ -1,4 +1,4 @@
-//! Locations of the servers' programs: those of the machine, or else those of `tools/setup.sh`.
+//! Locations of the servers' programs: those of the machine, or else those of `tools/setup/programs.sh`.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -27,8 +27,8 @@ fn find_or_fetch_redis() -> Result<PathBuf, String> {
     if let Some(found) = candidates.find(|program| program.is_file()) {
         return Ok(found);
     }
-    let setup = Command::new(root().join("tools/setup.sh")).arg("redis").output();
-    let setup = setup.map_err(|error| format!("tools/setup.sh cannot be started: {error}"))?;
+    let setup = Command::new(root().join("tools/setup/programs.sh")).arg("redis").output();
+    let setup = setup.map_err(|error| format!("tools/setup/programs.sh cannot be started: {error}"))?;
     if !setup.status.success() {
         return Err(String::from_utf8_lossy(&setup.stderr).into_owned());
     }

@@ -1,4 +1,4 @@
-//! Constants that the engine shares with its scripts. `tools/luagen` compiles this file too, so it imports nothing.
+//! Constants that the engine shares with its scripts. `tools/generate/luagen` compiles this file too, so it imports nothing.
 #![allow(dead_code, reason = "only the scripts use some of them")]
 
 /// The status of a retried write whose outcome the log cannot tell.

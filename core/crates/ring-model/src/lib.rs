@@ -10,7 +10,7 @@
 //! of the memories of those that acknowledged it, and then the ring makes new copies. Deleted keys stay deleted.
 //! Relies on: clocks less than [`stamp::AHEAD`] apart. A peer whose clock is further off counts as silent (`peer/skew.rs`).
 //!
-//! The simulation `sim/src/ring` shows it, with thousands of rings that go through faults: `tools/sim.sh ring`.
+//! The simulation `sim/src/ring` shows it, with thousands of rings that go through faults: `tools/test/sim.sh ring`.
 //!
 //! # Decided
 //!

@@ -120,7 +120,7 @@ fn fewer_members_than_copies_own_all() {
     assert_eq!(place(&[], 2, 3), vec![Vec::<usize>::new(); 2]);
 }
 
-/// What `tests/vectors/ring_placement.json` has: other implementations and later versions have to agree with it.
+/// What `tests/spec/vectors/ring_placement.json` has: other implementations and later versions have to agree with it.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Vectors {
     slots: Vec<(String, u16)>,
@@ -171,7 +171,7 @@ fn vectors() -> Vectors {
 /// `PONOS_WRITE_VECTORS=1` writes the file: only when placement may change, because peers of two versions must agree.
 #[test]
 fn placement_is_the_same_for_ever() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/vectors/ring_placement.json");
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/spec/vectors/ring_placement.json");
     if std::env::var_os("PONOS_WRITE_VECTORS").is_some() {
         let text = serde_json::to_string(&vectors()).expect("plain data");
         std::fs::write(file, text.replace("]]},", "]]},\n").replace("\"rings\":[", "\n\"rings\":[\n") + "\n")

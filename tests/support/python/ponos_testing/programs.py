@@ -7,7 +7,7 @@ from pathlib import Path
 
 from .paths import PROGRAMS
 
-#: The argument of `tools/setup.sh` that provides each program.
+#: The argument of `tools/setup/programs.sh` that provides each program.
 SETUP_ARGUMENTS = {
     "etcd": "etcd",
     "etcdctl": "etcd",
@@ -33,7 +33,7 @@ def find_program(name: str) -> str:
         return os.path.abspath(found)
     if override:
         raise FileNotFoundError(f"PONOS_REDIS_SERVER names no program: {override}")
-    raise FileNotFoundError(f"there is no {name}: run `tools/setup.sh {SETUP_ARGUMENTS[name]}`")
+    raise FileNotFoundError(f"there is no {name}: run `tools/setup/programs.sh {SETUP_ARGUMENTS[name]}`")
 
 
 def postgres_bin() -> Path:
@@ -47,7 +47,7 @@ def postgres_bin() -> Path:
         return max(folders, key=_version_of)
     if (PROGRAMS / "bin/postgres").exists():
         return PROGRAMS / "bin"
-    raise FileNotFoundError("there is no Postgres: run `tools/setup.sh postgres`")
+    raise FileNotFoundError("there is no Postgres: run `tools/setup/programs.sh postgres`")
 
 
 def _version_of(bin_folder: Path) -> list[int]:

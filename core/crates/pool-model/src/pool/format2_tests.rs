@@ -1,4 +1,4 @@
-//! The migration reads the bytes that format 2 has. `tests/formats` migrates whole pools that the release has written.
+//! The migration reads the bytes that format 2 has. `tests/system/stored_data` migrates whole pools that the release has written.
 
 use super::super::command::{Command, Open};
 use super::super::machine::apply;
@@ -10,7 +10,7 @@ use super::*;
 
 /// A record as the release 2aa90445 has written it. No two of its fields have the same value.
 fn saved(name: &str) -> Vec<u8> {
-    let lines = include_str!("../../../../../tests/formats/pool-records-2.txt").lines();
+    let lines = include_str!("../../../../../tests/records/formats/pool-records-2.txt").lines();
     let line = lines
         .filter_map(|line| line.split_once(' '))
         .find(|(front, _)| *front == name)

@@ -321,7 +321,8 @@ fn assert_saved(format: u8, records: impl IntoIterator<Item = (&'static str, Byt
     for (name, bytes) in records {
         writeln!(text, "{name} {}", bytes.escape_ascii()).expect("a string takes any text");
     }
-    let file = format!("{}/../../../tests/formats/pool-records-{format}.txt", env!("CARGO_MANIFEST_DIR"));
+    let file =
+        format!("{}/../../../tests/records/formats/pool-records-{format}.txt", env!("CARGO_MANIFEST_DIR"));
     assert!(
         text == std::fs::read_to_string(&file).unwrap_or_default(),
         "{file} has other bytes than:\n{text}"

@@ -1,0 +1,176 @@
+"""The runner of the test tiers, on small tables of real commands."""
+
+import re
+import sys
+from pathlib import Path
+
+import main
+import pytest
+import table
+
+HEAD = """
+expected_skips = ["for another tier"]
+tiers.test = { environment = { COLOUR = "green" }, hang_minutes = 5 }
+tiers.full = { environment = {}, serial = true, hang_minutes = 5 }
+tiers.impatient = { environment = {}, hang_minutes = 0.005 }
+lanes = { tests = { width = 2 }, serial = { width = 1 } }
+[stages]
+"""
+
+
+@pytest.fixture(autouse=True)
+def in_an_empty_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(main, "PRELUDE", "")
+    monkeypatch.delenv("BUILT", raising=False)
+
+
+def stage(name, command, tiers=("test", "full"), **settings):
+    fields = "".join(f", {key} = {value!r}" for key, value in settings.items())
+    return f"'{name}' = {{ run = '{command}', tiers = {[*tiers]}{fields} }}\n"
+
+
+def passes(*stages, tier="test"):
+    path = Path("stages.toml")
+    path.write_text(HEAD + "".join(stages))
+    return main.run(table.read(path), tier)
+
+
+def test_stages_run_side_by_side_in_the_environment_of_their_tier():
+    assert passes(
+        stage("pipe", "mkfifo pipe"),
+        stage("write", "echo $COLOUR >pipe", needs=["pipe"]),
+        stage("read", "grep green pipe", needs=["pipe"]),
+    )
+
+
+@pytest.mark.parametrize(("lane", "tier"), [("serial", "test"), ("tests", "full")])
+def test_a_stage_waits_for_room(lane, tier):
+    assert passes(
+        stage("first", "sleep 0.2; touch end", lane=lane),
+        stage("second", "test -f end", lane=lane),
+        tier=tier,
+    )
+
+
+def test_a_failure_fails_the_run_and_skips_only_what_needs_it(capsys):
+    assert not passes(
+        stage("build", "echo the cause; false | cat; true"),
+        stage("tests", "true", needs=["build"]),
+        stage("lint", "true"),
+    )
+    report = capsys.readouterr().out
+    assert "the cause" in report
+    assert report.endswith("1 passed, 1 failed, 1 not run\n")
+
+
+def test_the_report_has_the_processor_time_of_children(capsys):
+    spin = f'({sys.executable} -c "from time import process_time as t; any(t() > 1 for _ in iter(int, 1))"); true'
+    assert passes(stage("slow", spin))
+    assert re.search(r" [1-9]  slow\n", capsys.readouterr().out)
+
+
+def test_a_stage_that_hangs_is_ended(capsys):
+    assert not passes(stage("stuck", "sleep 600", tiers=["impatient"]), tier="impatient")
+    assert "it hangs" in capsys.readouterr().out
+
+
+def test_a_tier_repeats_no_stage_of_the_one_before(monkeypatch):
+    stages = [
+        stage("build", "mkdir built", tiers=[]),
+        stage("quick", "mkdir built/quick", tiers=["test"], needs=["build"]),
+        stage("slow", "mkdir built/slow", tiers=["full"], needs=["build"]),
+    ]
+    assert passes(*stages)
+    monkeypatch.setenv("AFTER", "test")
+    assert passes(*stages, tier="full")
+    assert Path("built/slow").exists()
+
+
+def write_setup(command):
+    script = Path("tools/setup/programs.sh")
+    script.parent.mkdir(parents=True)
+    script.write_text(f"#!/bin/sh\n{command}\n")
+    script.chmod(0o755)
+
+
+def test_only_the_programs_of_the_selected_stages_are_installed():
+    write_setup('echo "$@" >installed')
+    assert passes(
+        stage("quick", "grep -x redis installed", programs=["redis"]),
+        stage("slow", "true", tiers=["full"], programs=["chromium"]),
+    )
+
+
+def test_a_failed_setup_ends_the_run_at_once(capsys):
+    write_setup("echo install redis; false")
+    assert not passes(stage("build", "sleep 600"), stage("tests", "true", programs=["redis"]))
+    report = capsys.readouterr().out
+    assert "install redis" in report
+    assert report.endswith("0 passed, 1 failed, 2 not run\n")
+
+
+def test_a_row_makes_a_stage_for_each_value():
+    assert passes(
+        stage("build {}", "touch {}", each=["go", "node"]),
+        stage("tests", "rm go node", needs=["build go", "build node"]),
+    )
+
+
+#: A file with a skipped test, and the command that runs it.
+SKIPPING_SUITES = {
+    "test_a.py": (
+        'import pytest\ndef test_a(): pytest.skip("REASON")',
+        f"{sys.executable} -m pytest -ra --color=yes",
+    ),
+    "a.test.cjs": (
+        'require("node:test").test("a", (t) => t.skip("REASON"))',
+        "node --test --test-reporter=spec",
+    ),
+    "b.test.cjs": (
+        'require("node:test").test("b", (t) => t.skip("REASON"))',
+        "node --test --test-reporter=tap",
+    ),
+    "a_test.go": ('package a; import "testing"; func TestA(t *testing.T) { t.Skip("REASON") }', "go test -v"),
+}
+
+
+@pytest.mark.parametrize("file", SKIPPING_SUITES)
+@pytest.mark.parametrize(
+    ("reason", "strict", "has_passed"),
+    [("it needs root", "0", True), ("it needs root", "1", False), ("for another tier", "1", True)],
+)
+def test_an_unexpected_skip_is_named_and_fails_a_strict_run(
+    monkeypatch, capsys, file, reason, strict, has_passed
+):
+    source, command = SKIPPING_SUITES[file]
+    Path(file).write_text(source.replace("REASON", reason))
+    monkeypatch.setenv("STRICT", strict)
+    assert passes(stage("suite", f"{command} {file}")) == has_passed
+    assert (reason in capsys.readouterr().out.splitlines()[-2]) == (reason == "it needs root")
+
+
+def test_only_selects_stages_with_what_they_need(monkeypatch):
+    stages = [
+        stage("build", "touch built"),
+        stage("tests", "rm built", needs=["build"]),
+        stage("lint", "false"),
+    ]
+    monkeypatch.setenv("ONLY", "^tes")
+    assert passes(*stages)
+    monkeypatch.setenv("ONLY", "^tes")
+    monkeypatch.setenv("BUILT", "1")
+    assert not passes(*stages)
+    monkeypatch.setenv("ONLY", "tset")
+    with pytest.raises(table.TableError, match="matches none"):
+        passes(*stages)
+
+
+def test_a_wrong_table_is_refused():
+    with pytest.raises(table.TableError, match="absent"):
+        passes(stage("tests", "true", needs=["absent"]))
+
+
+def test_the_end_of_the_output_names_the_tests_that_have_failed(capsys):
+    assert not passes(stage("rust", 'echo "   FAIL [ 1s] pool::limits"; seq 100; false'))
+    assert capsys.readouterr().out.splitlines()[-2] == "rust: FAIL [ 1s] pool::limits"

@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# Generates the scripts of the Redis engine from core/crates/redis/lua.
+# Generates the code and the docs of each language from bindings-core/src/api, and the examples and tables in the manual.
+# With --check it only compares.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+tools/setup/programs.sh linters # they format what is generated
+# A test of luagen compares the scripts, so that `cargo test` cannot pass on outdated ones.
+[ "${1:-}" = --check ] || cargo run --quiet -p ponos-luagen
+cargo run --quiet -p ponos-apigen -- "$@"
+python3 -B tools/docs/manual/generate.py "$@"

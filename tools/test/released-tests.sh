@@ -1,0 +1,68 @@
+#!/usr/bin/env bash
+# Runs the tests of the last release, with its examples, on the packages of this tree: tools/test/released-tests.sh python|node|go|kotlin|rust
+# tests/records/outdated.txt lists the tests that are left out, and why.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+source tools/setup/path.sh
+
+commit=533c145e
+language=${1:?name a language}
+root=$PWD
+installed=$root/target/installed
+released=$root/target/released/tests-$language
+export PONOS_ROOT=$released PONOS_INSTALLED=$installed PONOS_FULL='' PYTHONDONTWRITEBYTECODE=1
+
+# The names of the outdated tests, as a regular expression. Without any, it matches only an empty name.
+outdated=$(sed -n "s/^$language: //p" tests/records/outdated.txt | paste -s -d '|')
+
+run_python() {
+    cd "$installed/python"
+    bin/python -m pytest -p no:cacheprovider -ra --config-file /dev/null --rootdir "$released" "$released/bindings-python/tests" \
+        -k "${outdated:+not (${outdated//|/ or })}"
+}
+
+run_node() {
+    mkdir "$released/user"
+    cd "$released/user"
+    cp -R "$installed"/node/{package.json,node_modules} "$released/bindings-node/tests" .
+    ln -s "$root/bindings-node/node_modules" "$released/bindings-node"
+    # Node 20 cannot leave out a test by its name, so a function that does nothing replaces `test`.
+    sed -i -E "s/^ *test(\(\"($outdated)\")/(() => {})\1/" tests/*.test.*js
+    node --test --test-concurrency=2 --test-reporter=spec tests/*.test.*js
+}
+
+# Go's tests are a part of the package, so they replace those in a copy of the installed module.
+run_go() {
+    local module
+    export GOENV=$installed/go/goenv
+    module=$(go -C "$installed/go" list -m -f '{{.Dir}}' github.com/ponos-dev/ponos-go)
+    cp -R "$module" "$released/module"
+    cd "$released/module"
+    rm -f ./*_test.go
+    cp "$released"/bindings-go/*_test.go .
+    MALLOC_ARENA_MAX=1 go test -count=1 -v -vet=off -timeout 20m -skip "^($outdated)$" .
+}
+
+run_kotlin() {
+    local compiled=$installed/kotlin/released
+    cp -R "$released/examples/kotlin" "$released/bindings-kotlin/tests/examples"
+    tools/packaging/kotlin.sh compile released "$released/bindings-kotlin/tests"
+    java "@$compiled/options" -Djava.util.logging.config.file=/dev/null org.junit.platform.console.ConsoleLauncher execute \
+        --scan-class-path "$compiled/classes" --fail-if-no-tests --disable-banner --disable-ansi-colors --exclude-methodname ".*#($outdated)"
+}
+
+# The old tests and their helpers stay, and this tree replaces the core around them.
+run_rust() {
+    rm -r "$released"/core/{src,crates}
+    git ls-files -- Cargo.toml Cargo.lock .cargo core ':!core/tests' | tar --create --files-from - | tar --extract --directory "$released"
+    cd "$released"
+    sed -i -E 's/^((default-)?members) = .*/\1 = ["core"]/' Cargo.toml
+    # A test of internals may not even compile.
+    find core/tests -name '*.rs' -exec sed -i -E "s/^(async )?fn ($outdated)\(/#[cfg(any())] &/" {} +
+    CARGO_TARGET_DIR=$root/target/released/target cargo nextest run --package ponos --test integration
+}
+
+rm -rf "$released"
+mkdir -p "$released"
+git archive "$commit" | tar --extract --directory "$released"
+"run_$language"
