@@ -5,7 +5,7 @@
 #   tools/packaging/kotlin.sh package FILES OUT         writes the jars into OUT: the compiled Kotlin, and the folder FILES
 #   tools/packaging/kotlin.sh install                   installs the jar of target/packages with Maven
 #   tools/packaging/kotlin.sh compile NAME FOLDER       compiles a program against it; `java @target/installed/kotlin/NAME/options CLASS` runs it
-#   tools/packaging/kotlin.sh tests                     compiles the tests, the scenario driver, the example and the docs' programs, under the name `tests`
+#   tools/packaging/kotlin.sh tests                     compiles the tests, the scenario driver, the worker, the example and the docs' programs, under the name `tests`
 #   tools/packaging/kotlin.sh lint [--format]           runs ktlint on the hand-written files
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -122,8 +122,7 @@ tests() {
     mkdir -p "$folder/docs"
     cp -R bindings-kotlin/tests "$folder/tests"
     cp -R tests/programs/drivers/kotlin "$folder/driver"
-    cp -R tests/system/handlers/kotlin "$folder/service"
-    cp -R tests/system/durable_functions/workers/kotlin "$folder/tables"
+    cp -R tests/programs/workers/kotlin "$folder/worker"
     cp -R examples/kotlin "$folder/examples"
     extract_programs "$folder/docs"
     compile tests "$folder"
@@ -134,7 +133,7 @@ lint() {
     [ -f "$build/ktlint-cli-$ktlint-all.jar" ] || maven org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
         -Dartifact="com.pinterest.ktlint:ktlint-cli:$ktlint:jar:all" -DoutputDirectory="$build"
     java "${short_lived[@]}" --add-opens java.base/java.lang=ALL-UNNAMED -jar "$build/ktlint-cli-$ktlint-all.jar" --relative "$@" \
-        bindings-kotlin/src/main bindings-kotlin/tests tests/programs/drivers/kotlin tests/system/durable_functions/workers/kotlin tests/system/handlers/kotlin tests/system/transactions/kotlin examples/kotlin examples/spring-boot docs/programs benches/bindings/kotlin
+        bindings-kotlin/src/main bindings-kotlin/tests tests/programs/drivers/kotlin tests/programs/workers/kotlin tests/system/transactions/kotlin examples/kotlin examples/spring-boot docs/programs benches/bindings/kotlin
 }
 
 case ${1:-} in

@@ -31,7 +31,7 @@ from oracle.report import described, summary
 from oracle.verdict import differences
 from ponos_testing.postgres import Postgres
 from ponos_testing.redis import running_redis
-from programs import PATIENT
+from ponos_testing.workers import PATIENT
 
 
 def listed(variable: str) -> list[str]:

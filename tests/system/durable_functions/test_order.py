@@ -4,19 +4,18 @@ import subprocess
 
 import ponos
 import ponos.sync
-import programs
 import pytest
 from ponos_testing.waiting import HANG_SECONDS, until
-from programs import PATIENT
+from ponos_testing.workers import LANGUAGES, PATIENT, order_command, ready
 
 
 def worker(language, url):
-    return programs.running("order", language, "work", url + PATIENT)
+    return ready(order_command(language), "work", url + PATIENT)
 
 
-@pytest.mark.parametrize("language", programs.LANGUAGES)
+@pytest.mark.parametrize("language", LANGUAGES)
 def test_one_order_is_shipped_and_one_is_refunded(language: str) -> None:
-    printed = subprocess.check_output(programs.command("order", language), text=True, timeout=HANG_SECONDS)
+    printed = subprocess.check_output(order_command(language), text=True, timeout=HANG_SECONDS)
     assert printed.splitlines() == [
         "charged 500",
         "shipped: label 1, label 2",
@@ -26,9 +25,9 @@ def test_one_order_is_shipped_and_one_is_refunded(language: str) -> None:
     ]
 
 
-@pytest.mark.parametrize("language", programs.LANGUAGES)
+@pytest.mark.parametrize("language", LANGUAGES)
 def test_the_orders_have_the_same_results_under_crashes(language: str) -> None:
-    command = [*programs.command("order", language), "run", "memory://?crash=always"]
+    command = [*order_command(language), "run", "memory://?crash=always"]
     printed = subprocess.check_output(command, text=True, timeout=HANG_SECONDS)
     # A print has no idempotency key, so each one inside `once` comes twice.
     assert printed.splitlines() == [

@@ -17,10 +17,10 @@ from contextlib import suppress
 
 import ponos
 import ponos.sync
-import programs
 import pytest
 from ponos_testing.processes import starter
 from ponos_testing.waiting import HANG_SECONDS, until
+from ponos_testing.workers import PATIENT, worker_command
 
 #: The result and the effects of each kind that pauses.
 REPLAYED = {
@@ -58,13 +58,13 @@ class Workers:
 
 @pytest.fixture
 def pool(url):
-    with ponos.sync.open(url + programs.PATIENT) as client:
+    with ponos.sync.open(url + PATIENT) as client:
         yield client.pool("tables", codec=ponos.json)
 
 
 @pytest.fixture(params=["go", "kotlin", "rust"])
 def workers(request, url, pool, tmp_path):
-    command = [*programs.command("tables", request.param), url + programs.PATIENT]
+    command = [*worker_command(request.param, "durable"), url + PATIENT]
     with starter(tmp_path) as start:
         yield Workers(pool, lambda: start(command))
 

@@ -9,10 +9,10 @@ import re
 
 import ponos
 import ponos.sync
-import programs
 import pytest
 from ponos_testing.redis import running_redis
 from ponos_testing.waiting import HANG_SECONDS
+from ponos_testing.workers import LANGUAGES, PATIENT, ready, worker_command
 
 DEFAULTS = {
     "name": "pay",
@@ -26,7 +26,7 @@ DEFAULTS = {
 #: In the other languages, the compiler refuses the case.
 UNTYPED = ["python", "node"]
 BINDINGS = [*UNTYPED, "go", "kotlin"]
-ALL = programs.LANGUAGES
+ALL = LANGUAGES
 
 WRONG_RETRIES = (0, "invalid", r"job\.once.*(?i:retries)(=-1)? must be ")
 CASES = {
@@ -69,8 +69,8 @@ CASES = {
 def test_each_case_has_the_same_outcome_in_every_language(language):
     with (
         running_redis() as server,
-        programs.running("tables", language, f"{server.url}{programs.PATIENT}&max_value=10000"),
-        ponos.sync.open(server.url + programs.PATIENT) as client,
+        ready(worker_command(language, "durable"), f"{server.url}{PATIENT}&max_value=10000"),
+        ponos.sync.open(server.url + PATIENT) as client,
     ):
         pool = client.pool("tables", codec=ponos.json)
         wrong = {}

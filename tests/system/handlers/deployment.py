@@ -1,6 +1,6 @@
 """Processes of one service, the work that they get, and the journal in which their handlers say what they do.
 
-The service is the same program in each language, and asserts nothing. It serves a group and works for a pool until its input ends.
+The service is a worker in the role `handlers`, and asserts nothing. It serves a group and works for a pool until its input ends.
 Then it closes in order. A payload is a verb and a name, and a line of the journal is `service what name detail`.
 
 | Verb | Between `began` with its attempt and `ended`, the handler |
@@ -19,13 +19,13 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-import hosts
 import ponos.sync
 from ponos_testing.waiting import until
+from ponos_testing.workers import PATIENT, worker_command
 from relay import Relay
 
-#: So that no call fails on a busy machine.
-PATIENT = "?timeout=60s&connect_timeout=60s"
+#: Where handlers run. Each name begins with its language.
+HOSTS = ["rust", "python", "python-threads", "python-children", "node", "go", "kotlin"]
 
 
 @dataclass(frozen=True)
@@ -39,6 +39,7 @@ class Line:
 class Deployment:
     def __init__(self, host: str, sort: str, lease: int, url: str, folder: Path) -> None:
         self.host = host
+        self.language = host.partition("-")[0]
         self.sort = sort
         self.lease = lease
         self.url = url
@@ -72,7 +73,7 @@ class Deployment:
         # All append to one file, so its lines have the order in which things happened.
         with (self.folder / "journal").open("a") as journal, (self.folder / "log").open("a") as log:
             process = subprocess.Popen(
-                hosts.command(self.host),
+                worker_command(self.language, "handlers"),
                 cwd=self.folder,
                 env=os.environ | settings,
                 stdin=subprocess.PIPE,

@@ -9,10 +9,12 @@ from itertools import product
 from pathlib import Path
 
 import pytest
-from deployment import Deployment
-from hosts import HOSTS
+from deployment import HOSTS, Deployment
 from ponos_testing.tiers import IS_FULL
 from ponos_testing.waiting import HANG_SECONDS
+
+#: The time limit that the workers give to the kind `timed`.
+TIME_LIMIT_SECONDS = 1
 
 
 def poison_is_given_up_alone(it: Deployment) -> None:
@@ -103,16 +105,32 @@ def poller_is_cancelled_when_it_moves_or_stops(it: Deployment) -> None:
 
 
 def time_limit_counts_the_handlers_time(it: Deployment) -> None:
-    """Each takes a third of its limit, and all together take twice as long as that."""
+    """Each short one takes a third of its limit, and all together take twice as long as that."""
     names = [f"short{number}" for number in range(7)]
     for name in names:
         it.add("nap", name, kind="timed")
     it.start("only", is_narrow=True)
     it.until(lambda: len(it.lines(what="ended")) >= len(names) or "time limit" in it.log())
-    assert "time limit" not in it.log()
-    it.add("hold", "long", kind="timed")
+    # A busy machine can stretch a nap beyond its limit, and slow down the lines of a handler.
+    if IS_FULL:
+        assert "time limit" not in it.log()
+        it.add("hold", "long", kind="timed")
+        it.until(lambda: "time limit" in it.log())
+        assert len(it.lines(what="holds", name="long")) > 20
+    # Residents need no place, and a handler in Kotlin frees its thread while it holds.
+    if it.sort == "task" and it.host != "kotlin":
+        each_holder_gets_its_whole_limit(it)
+
+
+def each_holder_gets_its_whole_limit(it: Deployment) -> None:
+    """They take turns in the only place, so their limits add up. A slow machine only adds to that."""
+    names = {f"holder{number}" for number in range(3)}
+    began = time.monotonic()
+    for name in names:
+        it.add("hold", name, kind="timed")
+    it.until(lambda: names <= set(it.given_up()))
+    assert time.monotonic() - began >= len(names) * TIME_LIMIT_SECONDS
     it.until(lambda: "time limit" in it.log())
-    assert len(it.lines(what="holds", name="long")) > 20
 
 
 def time_limit_begins_after_the_wait_for_a_place(it: Deployment) -> None:
@@ -161,9 +179,20 @@ class Promise:
     play: Callable[[Deployment], None]
     #: In seconds. It is long where no lease is to end.
     lease: int
-    #: The cells that `make ci` runs. None of a play that a slow machine can fail.
+    #: The cells that `make ci` runs: at least one, and none that a slow machine can fail.
     diagonal: str
     sorts: tuple[str, ...] = ("event", "task", "resident")
+
+    def __post_init__(self) -> None:
+        chosen = set(self.diagonal.split())
+        assert chosen, f"{self.play.__name__} has no cell for `make ci`"
+        unknown = chosen - set(self.cells())
+        assert not unknown, f"{self.play.__name__} has no such cells: {unknown}"
+
+    def cells(self) -> list[str]:
+        pairs = [f"{host}:{sort}" for host, sort in product(HOSTS, self.sorts)]
+        # Only workers have child processes.
+        return [cell for cell in pairs if cell != "python-children:event"]
 
 
 TABLE = [
@@ -179,7 +208,7 @@ TABLE = [
         ("resident",),
     ),
     # Events have no time limit.
-    Promise(time_limit_counts_the_handlers_time, 60, "", ("task", "resident")),
+    Promise(time_limit_counts_the_handlers_time, 60, "rust:task python-threads:task", ("task", "resident")),
     Promise(time_limit_begins_after_the_wait_for_a_place, 60, "python-children:task go:task", ("task",)),
     Promise(steps_share_round_trips, 60, "python:event node:task"),
     Promise(
@@ -190,10 +219,9 @@ TABLE = [
 
 def cells() -> Iterator[object]:
     for promise in TABLE:
-        for host, sort in product(HOSTS, promise.sorts):
-            cell = f"{host}:{sort}"
-            applies = cell != "python-children:event"  # only workers have child processes
-            if applies and (IS_FULL or cell in promise.diagonal.split()):
+        for cell in promise.cells():
+            if IS_FULL or cell in promise.diagonal.split():
+                host, sort = cell.split(":")
                 yield pytest.param(promise, host, sort, id=f"{promise.play.__name__}-{cell}")
 
 

@@ -7,7 +7,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from test_traces import node_project
+from ponos_testing.workers import worker_command
+from test_traces import node_command
 
 HERE = Path(__file__).parent
 GIVEN = "b7ad6b7169203331"
@@ -49,11 +50,11 @@ def language(request: pytest.FixtureRequest) -> str:
 
 @pytest.fixture(scope="module")
 def spans(language: str, tmp_path_factory: pytest.TempPathFactory) -> list[Span]:
-    command = ["go", "run", "./story"]
+    command = ["go", "run", ".", "conventions"]
     if language == "python":
-        command = [sys.executable, str(HERE / "story.py")]
+        command = worker_command("python", "conventions")
     if language == "node":
-        command = ["node", str(node_project(tmp_path_factory.mktemp("node"), "story.mjs"))]
+        command = node_command(tmp_path_factory.mktemp("node"), "conventions")
     printed = subprocess.check_output(command, cwd=HERE / "go", text=True, timeout=900)
     return [json.loads(line) for line in printed.splitlines()]
 

@@ -13,16 +13,18 @@ from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 from ponos import otel
 from ponos_testing.paths import INSTALLED
+from ponos_testing.workers import WORKER_SOURCES
 
 HERE = Path(__file__).parent
 
 
-def node_project(folder, program="handler.mjs"):
-    """The installed package beside the SDK. The tests of the package itself run without that."""
+def node_command(folder, role):
+    """Puts the worker and the installed package beside the SDK. The tests of the package itself run without that."""
     modules = folder / "node_modules"
     shutil.copytree(INSTALLED / "node/node_modules/@ponos", modules / "@ponos")
     (modules / "@opentelemetry").symlink_to(HERE.parents[2] / "bindings-node/node_modules/@opentelemetry")
-    return shutil.copy(HERE / program, folder)
+    shutil.copytree(WORKER_SOURCES / "node", folder / "worker")
+    return ["node", folder / "worker/main.mjs", role]
 
 
 def as_printed(span):
@@ -45,7 +47,7 @@ def test_a_trace_follows_a_request_of_python_through_handlers_in_node_and_go(red
             task = mails.enqueue("send", "ann", headers={"own": "of python"}, retry_after=0.01)
             mails.schedule("daily", "report", "", every=86_400)
         with subprocess.Popen(
-            ["node", node_project(tmp_path), redis.url], stdout=subprocess.PIPE, text=True
+            [*node_command(tmp_path, "traces"), redis.url], stdout=subprocess.PIPE, text=True
         ) as node:
             try:
                 task.result(timeout=120)
@@ -57,7 +59,7 @@ def test_a_trace_follows_a_request_of_python_through_handlers_in_node_and_go(red
             finally:
                 node.kill()
         printed += subprocess.check_output(
-            ["go", "run", ".", redis.url], cwd=HERE / "go", text=True, timeout=900
+            ["go", "run", ".", "traces", redis.url], cwd=HERE / "go", text=True, timeout=900
         )
         billed = client.stream("billed", codec=ponos.text)
         event = next(iter(billed.reader(from_="first")))

@@ -4,8 +4,7 @@ from contextlib import ExitStack
 
 import ponos.sync
 from cluster import Cluster
-from languages import LANGUAGES, service
-from ledger import Ledger
+from ponos_testing.ledger import LANGUAGES, Ledger, build_services
 from ponos_testing.processes import ponos_command, starter
 from ponos_testing.waiting import until
 
@@ -14,9 +13,7 @@ POOL_PART_KEYS = "*of8~*:w:jobs:t"
 
 
 def test_nothing_acknowledged_is_lost_or_doubled(tmp_path):
-    # No service works while another is built.
-    for language in LANGUAGES:
-        service(language)
+    build_services()
     with ExitStack() as endings:
         cluster = Cluster(tmp_path, endings)
         url = f"{cluster.url}?confirm=replica"

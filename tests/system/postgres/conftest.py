@@ -8,7 +8,7 @@ from pathlib import Path
 import ponos.sync
 import pytest
 
-pytest.register_assert_rewrite("database", "ledger", "ponos_testing.processes")
+pytest.register_assert_rewrite("database", "ponos_testing.ledger", "ponos_testing.processes")
 
 from database import Database
 from ponos_testing.postgres import Postgres

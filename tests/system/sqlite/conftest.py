@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-pytest.register_assert_rewrite("disk", "ledger", "ponos_testing.processes")
+pytest.register_assert_rewrite("disk", "ponos_testing.ledger", "ponos_testing.processes")
 
 from disk import Disk, url_of
 from launch import HERE

@@ -7,8 +7,7 @@ import time
 
 import ponos.sync
 from disk import assert_sound
-from languages import LANGUAGES
-from ledger import Ledger
+from ponos_testing.ledger import LANGUAGES, Ledger
 from ponos_testing.tiers import IS_FULL
 
 ROUNDS = int(os.environ.get("PONOS_FAULT_ROUNDS", "12" if IS_FULL else "1"))

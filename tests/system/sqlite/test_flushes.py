@@ -8,7 +8,7 @@ import ponos.sync
 import pytest
 from disk import assert_sound, url_of
 from launch import program
-from ledger import Ledger
+from ponos_testing.ledger import Ledger
 from ponos_testing.waiting import until
 
 

@@ -12,10 +12,11 @@ from pathlib import Path
 
 import ponos.sync
 import pytest
-from ledger import Ledger
+from ponos_testing.ledger import Ledger
 from ponos_testing.ports import free_port
 from ponos_testing.processes import run, starter
 from ponos_testing.waiting import HANG_SECONDS, until_passes
+from ponos_testing.workers import WORKER_SOURCES
 from wine_place import WINDOWS_COMMAND, WINDOWS_PYTHON, WINE_PLACE
 
 KILL_COUNT = 100
@@ -38,10 +39,10 @@ def test_a_shared_file_loses_nothing_in_kills_and_opens_on_linux(start, tmp_path
         if system == "linux":
             return start(command)
         if interpreter == "node":
-            return start([interpreter, WINE_PLACE / "node/service.mjs", *arguments])
+            return start([interpreter, WINE_PLACE / "node/worker/main.mjs", *arguments])
         return start([WINDOWS_PYTHON, program, *arguments])
 
-    shutil.copy(Path(__file__).parents[2] / "programs/ledger/service.mjs", WINE_PLACE / "node")
+    shutil.copytree(WORKER_SOURCES / "node", WINE_PLACE / "node/worker", dirs_exist_ok=True)
     url = f"sqlite://{tmp_path}/shared.db"
     dice = random.Random(1)
     ledger = Ledger(start_on)

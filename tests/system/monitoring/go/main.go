@@ -1,47 +1,32 @@
-// Turns an event into a task, and that task into an event. Prints its spans as the SDK has exported them.
+// The roles of the Go worker that need OpenTelemetry, which tests/programs/workers/go is spared from compiling.
 package main
 
 import (
 	"context"
-	"encoding/json"
+	"log"
 	"os"
 
-	ponos "github.com/ponos-dev/ponos-go"
-	"github.com/ponos-dev/ponos-go/otelponos"
 	"go.opentelemetry.io/otel"
 	"go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 )
+
+func main() {
+	ctx, exporter := context.Background(), tracetest.NewInMemoryExporter()
+	otel.SetTracerProvider(trace.NewTracerProvider(trace.WithSyncer(exporter)))
+	switch role := os.Args[1]; role {
+	case "conventions":
+		runConventions(ctx, exporter)
+	case "traces":
+		runTraces(ctx, exporter, os.Args[2])
+	default:
+		log.Fatalf("there is no such role: role=%q", role)
+	}
+}
 
 func must[T any](value T, err error) T {
 	if err != nil {
 		panic(err)
 	}
 	return value
-}
-
-func main() {
-	ctx, exporter := context.Background(), tracetest.NewInMemoryExporter()
-	otel.SetTracerProvider(trace.NewTracerProvider(trace.WithSyncer(exporter)))
-	client := must(ponos.Open(ctx, os.Args[1]))
-	defer client.Close()
-	sent, billed := must(ponos.StreamOf(ctx, client, "sent", ponos.Text())), must(ponos.StreamOf(ctx, client, "billed", ponos.Text()))
-	bills := otelponos.Instrument(must(ponos.PoolOf(ctx, client, "bills", ponos.Text())))
-	bill := func(ctx context.Context, job *ponos.Job[string]) (string, error) {
-		_, err := otelponos.Send(ctx, billed, "bill", job.Header("own"))
-		return "", err
-	}
-	defer must(bills.Work(ctx, map[string]ponos.TaskHandler[string]{"bill": bill})).Close()
-	for event, err := range must(sent.Reader(ctx, ponos.FromFirst())).Events(ctx) {
-		must(0, otelponos.Process(ctx, sent, must(event, err), func(ctx context.Context) error {
-			_, err := must(bills.Enqueue(ctx, "bill", "", ponos.TaskHeader("own", event.Payload))).Result(ctx)
-			return err
-		}))
-		break
-	}
-	for _, span := range exporter.GetSpans() {
-		must(0, json.NewEncoder(os.Stdout).Encode(map[string]any{
-			"name": span.Name, "trace": span.SpanContext.TraceID(), "id": span.SpanContext.SpanID(), "parent": span.Parent.SpanID(),
-		}))
-	}
 }

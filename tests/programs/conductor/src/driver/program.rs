@@ -32,8 +32,6 @@ impl Program {
         let installed =
             std::env::var_os("PONOS_INSTALLED").map_or_else(|| root.join("target/installed"), PathBuf::from);
         let here = std::env::current_exe().map_err(|error| error.to_string())?;
-        // `scenarios` and `cross` may run side by side, so each has its own copies.
-        let own = format!("driver-of-{}", here.file_name().unwrap_or_default().display());
         let command = match language {
             Language::Rust => vec![existing(here.with_file_name("driver"))?],
             Language::Python => {
@@ -41,12 +39,13 @@ impl Program {
                 vec![interpreter, existing(root.join("tests/programs/drivers/python/driver.py"))?]
             }
             Language::Node => {
-                // An import is looked for upwards from the file that has it: the driver runs where the package is.
-                let folder = existing(installed.join("node"))?.join(own);
-                copy(&existing(root.join("tests/programs/drivers/node"))?, &folder, "mjs")?;
-                vec!["node".into(), folder.join("driver.mjs")]
+                build(root, &installed, language)?;
+                vec!["node".into(), installed.join("node/programs/driver/driver.mjs")]
             }
-            Language::Go => vec![go(root, &existing(installed.join("go"))?, &own)?],
+            Language::Go => {
+                build(root, &installed, language)?;
+                vec![installed.join("go/programs/driver/driver")]
+            }
             Language::Kotlin => {
                 let options = compile_kotlin(root)?;
                 vec!["java".into(), options.into(), "driver.DriverKt".into()]
@@ -94,40 +93,18 @@ fn existing(path: PathBuf) -> Result<PathBuf, String> {
         .ok_or_else(|| format!("{} is missing; `make package` makes it", path.display()))
 }
 
-/// Copies the programs of a driver to where its language finds the package, in place of those of an earlier run.
-fn copy(source: &Path, folder: &Path, extension: &str) -> Result<(), String> {
-    let copy = || {
-        if folder.exists() {
-            std::fs::remove_dir_all(folder)?;
-        }
-        std::fs::create_dir_all(folder)?;
-        for entry in std::fs::read_dir(source)? {
-            let entry = entry?;
-            if entry.path().extension().is_some_and(|found| found == extension) {
-                std::fs::copy(entry.path(), folder.join(entry.file_name()))?;
-            }
-        }
-        Ok(())
-    };
-    copy().map_err(|error: std::io::Error| format!("{}: {error}", source.display()))
-}
-
-/// Builds the driver of Go.
-fn go(root: &Path, installed: &Path, folder: &str) -> Result<PathBuf, String> {
-    copy(&existing(root.join("tests/programs/drivers/go"))?, &installed.join(folder), "go")?;
-    let program = installed.join(folder).join("driver");
-    let built = std::process::Command::new("go")
-        .args(["build", "-o"])
-        .arg(&program)
-        .arg(format!("./{folder}"))
-        .current_dir(installed)
-        .env("GOENV", installed.join("goenv"))
-        .env_remove("GOPROXY")
-        .env_remove("GOFLAGS")
-        .env_remove("GONOSUMDB")
+/// Builds the driver of a language against its installed package, unless it is up to date.
+fn build(root: &Path, installed: &Path, language: Language) -> Result<(), String> {
+    let name = language.name();
+    existing(installed.join(name))?;
+    // The script changes its working directory.
+    let installed = std::path::absolute(installed).map_err(|error| error.to_string())?;
+    let status = std::process::Command::new(root.join("tools/test/programs.sh"))
+        .args([name, "driver"])
+        .env("PONOS_INSTALLED", installed)
         .status()
-        .map_err(|error| format!("go: {error}"))?;
-    if built.success() { Ok(program) } else { Err("the go driver does not build".to_owned()) }
+        .map_err(|error| format!("tools/test/programs.sh: {error}"))?;
+    if status.success() { Ok(()) } else { Err(format!("the programs in {name} do not build")) }
 }
 
 /// Compiles Kotlin's tests, driver and docs' programs unless that is done, and returns the argument by which `java` finds them.
@@ -135,10 +112,7 @@ fn go(root: &Path, installed: &Path, folder: &str) -> Result<PathBuf, String> {
 /// # Errors
 /// If the jar is not installed, or they do not compile.
 pub fn compile_kotlin(root: &Path) -> Result<String, String> {
-    let options = existing(root.join("target/installed/kotlin"))?.join("tests/options");
-    let status = std::process::Command::new(root.join("tools/packaging/kotlin.sh")).arg("tests").status();
-    match status.map_err(|error| format!("tools/packaging/kotlin.sh: {error}"))?.success() {
-        true => Ok(format!("@{}", options.display())),
-        false => Err("the programs in Kotlin do not compile".to_owned()),
-    }
+    let installed = root.join("target/installed");
+    build(root, &installed, Language::Kotlin)?;
+    Ok(format!("@{}", installed.join("kotlin/tests/options").display()))
 }
