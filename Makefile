@@ -1,6 +1,6 @@
 # Thin on purpose: each target is a script of tools/, or one cargo command. `make help` lists them.
 .DEFAULT_GOAL := help
-.PHONY: help toolchains setup develop ci demo demo-pool demo-ring check test test-map test-stream test-pool test-ring test-full verify generate docs fix bench soak mutants package record release
+.PHONY: help toolchains setup develop ci ci-long demo demo-pool demo-ring check test test-map test-stream test-pool test-ring test-full verify generate docs fix bench soak mutants package record release
 
 # LANG is also the locale's name in every environment: it means a language only on make's own command line,
 # and then it is kept from the programs, whose locale it is not.
@@ -24,16 +24,19 @@ override ONLY := $(value ONLY)
 export ONLY
 
 TIER := python3 -B tools/test/tiers/main.py
-# In `make ci` and `make test-full`, a test that cannot run is a failure.
-ci test-full: export STRICT ?= 1
+# In these tiers, a test that cannot run is a failure.
+ci ci-long test-full: export STRICT ?= 1
+# They lint Rust while they compile it. `make ci-long` then finds the build of `make ci`.
+ci ci-long: export RUSTC_WORKSPACE_WRAPPER := $(CURDIR)/tools/lint/clippy-rustc.sh
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z -]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
+# `make test` is the only target that needs no Go.
 toolchains:
-	@tools/setup/programs.sh toolchains
+	@tools/setup/programs.sh toolchains go
 
-develop: ## build the libraries and put them in place, for plain pytest, npm test and go test
+develop: toolchains ## build the libraries and put them in place, for plain pytest, npm test and go test
 	@tools/packaging/develop.sh
 
 setup: toolchains ## install all programs of make ci ahead of time; each tier also installs its own
@@ -51,18 +54,24 @@ demo-ring: ## count the same flights on a ring of peers, without a server; peers
 check: toolchains ## after each edit: formats, lints, generated files and unit tests
 	@$(TIER) check
 
-test: toolchains ## set up and test Rust, Python, Node and Go, on memory, SQLite and Redis: [ONLY=pattern of stages] [BUILT=1]
+test: ## set up and test Rust, Python and Node, on memory, SQLite and Redis: [ONLY=pattern of stages] [BUILT=1] [KEEP_GOING=1]
+	@tools/setup/programs.sh toolchains
 	@$(TIER) test
 
-ci: toolchains ## test, then lints, types, released APIs, the simulator, Postgres, Kotlin and the system suites: [ONLY=…] [BUILT=1]
+ci: toolchains ## formats, test, then lints, types, released APIs, the simulator, Postgres, Go, Kotlin and the system suites: [ONLY=…] [BUILT=1]
+	@$(if $(ONLY),,$(TIER) formats)
 	@$(if $(ONLY),,$(MAKE) --no-print-directory test)
 	@$(if $(ONLY),,AFTER=test) $(TIER) ci
+
+ci-long: toolchains ## the slow tests, which CI need not run each time: [PART=1|2|3|4|commit] [ONLY=…] [BUILT=1]
+	@$(TIER) long
 
 test-map test-stream test-pool test-ring: toolchains ## the tests of one primitive, in all languages
 	@PONOS_PRIMITIVE=$(@:test-%=%) $(TIER) primitive
 
-test-full: toolchains ## before a release: ci, then optimised packages, installs, other releases and servers, all seeds
+test-full: toolchains ## before a release: ci and ci-long, then optimised packages, installs, other releases and servers, all seeds
 	@$(if $(ONLY),,$(MAKE) --no-print-directory ci)
+	@$(if $(ONLY),,AFTER=ci $(MAKE) --no-print-directory ci-long)
 	@$(TIER) full
 
 verify: toolchains ## check format, lints, docs, types, released APIs, tree rules and licences; changes nothing

@@ -48,7 +48,6 @@ func TestTheDeadlineOfTheURLIsNotTheContexts(t *testing.T) {
 }
 
 func TestAWriteThatWasSentMayBeApplied(t *testing.T) {
-	onlyInCI(t)
 	server := redis(t)
 	client := ok(Open(t.Context(), server.url))
 	defer client.Close()
@@ -100,7 +99,6 @@ func inFlight() int {
 }
 
 func TestCanceledCallsLeaveNothing(t *testing.T) {
-	onlyInCI(t)
 	m := opened(t)
 	// The first answer makes the core's thread known to Go, which counts it as a goroutine from then on.
 	_, err := m.WaitFor(background(t, time.Millisecond), 5)

@@ -88,7 +88,6 @@ func TestClosingWhileOthersWork(t *testing.T) {
 }
 
 func TestClientsLeaveNothing(t *testing.T) {
-	onlyInCI(t)
 	ok(open(t).Map(t.Context(), "m"))
 	needsProc(t)
 	descriptors := func() int { return len(ok(os.ReadDir("/proc/self/fd"))) }
@@ -111,7 +110,6 @@ func TestClientsLeaveNothing(t *testing.T) {
 }
 
 func TestAForgottenClientLeavesItsConnections(t *testing.T) {
-	onlyInCI(t)
 	server := redis(t)
 	watching := ok(Open(t.Context(), server.url))
 	defer watching.Close()
@@ -130,7 +128,6 @@ func TestAForgottenClientLeavesItsConnections(t *testing.T) {
 }
 
 func TestAnExitWithCallsInFlightIsNoCrash(t *testing.T) {
-	onlyInCI(t)
 	if os.Getenv("PONOS_TEST_EXIT") == "" {
 		executable := ok(os.Executable())
 		for range scaled(50) {
@@ -162,7 +159,6 @@ func TestAnExitWithCallsInFlightIsNoCrash(t *testing.T) {
 }
 
 func TestAProgramHearsThatTheServerIsLost(t *testing.T) {
-	onlyInCI(t)
 	server := redis(t)
 	client := ok(Open(t.Context(), server.url))
 	var heard []ClientStatus

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -35,19 +36,19 @@ func opened(t testing.TB) *Map {
 	return m
 }
 
-// scaled is the whole number with PONOS_FULL=1, and a fifth of it otherwise.
+// scaled is the whole number in `make test-full`, and a fifth of it otherwise.
 func scaled(full int) int {
-	if os.Getenv("PONOS_FULL") == "1" {
+	if os.Getenv("PONOS_TIER") == "full" {
 		return full
 	}
 	return full / 5
 }
 
-// onlyInCI keeps a test out of plain `go test`: it is slow, measures leaks, or stops or kills a process.
-func onlyInCI(t *testing.T) {
+// inLongTier keeps a slow test out of plain `go test`, and so out of `make ci`.
+func inLongTier(t *testing.T) {
 	t.Helper()
-	if os.Getenv("PONOS_CI") != "1" {
-		t.Skip("for make ci, or PONOS_CI=1")
+	if tiers := os.Getenv("PONOS_TIER"); !strings.Contains(tiers, "long") && tiers != "full" {
+		t.Skip("for make ci-long, or PONOS_TIER=long")
 	}
 }
 

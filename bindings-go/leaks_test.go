@@ -60,19 +60,19 @@ func openAndClose(t *testing.T, url string) {
 }
 
 func TestClientsLeaveNoMemory(t *testing.T) {
-	onlyInCI(t)
+	inLongTier(t)
 	// Both are scaled, so the bytes that a client may leave stay the same.
 	staysFlat(t, scaled(10_000), scaled(slack), func(i int) { openAndClose(t, fmt.Sprintf("memory://leaks-%d", i)) })
 }
 
 func TestClientsOfAServerLeaveNoMemory(t *testing.T) {
-	onlyInCI(t)
+	inLongTier(t)
 	server := redis(t)
 	staysFlat(t, scaled(500), scaled(slack), func(int) { openAndClose(t, server.url) })
 }
 
 func TestAHundredThousandCanceledCallsLeaveNoMemory(t *testing.T) {
-	onlyInCI(t)
+	inLongTier(t)
 	m := opened(t)
 	staysFlat(t, 100, slack, func(int) {
 		ctx, cancel := context.WithCancel(t.Context())

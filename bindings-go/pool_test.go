@@ -205,7 +205,6 @@ func TestAnErrorNamesAnOptionAsItsFunctionIsCalled(t *testing.T) {
 }
 
 func TestAfterAPauseTheContextSaysAtOnceThatTheTaskIsLost(t *testing.T) {
-	onlyInCI(t)
 	ctx := background(t, time.Minute)
 	if url := os.Getenv("PONOS_PAUSED_WORKER"); url != "" {
 		pool := ok(ok(Open(ctx, url)).Pool(ctx, "p", Lease(time.Second)))

@@ -193,12 +193,10 @@ func streamAndClose(t *testing.T, url string) {
 }
 
 func TestStreamsLeaveNoMemory(t *testing.T) {
-	onlyInCI(t)
 	staysFlat(t, scaled(2_000), scaled(slack), func(i int) { streamAndClose(t, fmt.Sprintf("memory://streams-%d", i)) })
 }
 
 func TestStreamsOfAServerLeaveNoMemory(t *testing.T) {
-	onlyInCI(t)
 	server := redis(t)
 	staysFlat(t, scaled(200), scaled(slack), func(int) { streamAndClose(t, server.url) })
 }

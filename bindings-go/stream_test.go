@@ -456,7 +456,6 @@ func TestPayloadsAreDecoded(t *testing.T) {
 
 // What a call is given is packed at once, so that nothing of it is allocated but the answer.
 func TestTheArgumentsOfACallLeaveNoMemory(t *testing.T) {
-	onlyInCI(t)
 	if raced {
 		t.Skip("the race detector allocates")
 	}

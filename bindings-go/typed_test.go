@@ -164,7 +164,6 @@ func TestEventsOfATypedMapAreDecoded(t *testing.T) {
 }
 
 func TestTheCacheHasALimit(t *testing.T) {
-	onlyInCI(t)
 	decoded := 0
 	m := ok(MapOf(t.Context(), open(t), "m", counting{&decoded}))
 	for i := range mostDecoded + 10 {
@@ -176,7 +175,6 @@ func TestTheCacheHasALimit(t *testing.T) {
 }
 
 func TestReadersNeverSeeAnOlderValueAfterAWrite(t *testing.T) {
-	onlyInCI(t)
 	m := ok(MapOf(t.Context(), open(t), "m", JSON[int]()))
 	ok(m.Set(t.Context(), "k", 0))
 	var group sync.WaitGroup

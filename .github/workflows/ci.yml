@@ -16,7 +16,7 @@ concurrency:
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,7 +24,8 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/tier
         with:
-          target: ci
+          name: ci
+          command: .ci/run
 
   macos:
     runs-on: macos-15
@@ -36,13 +37,14 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/toolchains
+      - uses: ./.github/actions/cache
       - run: brew install bash redis
       - run: |
           tools/setup/programs.sh pytest
           tools/packaging/package.sh python,node,go
           tools/packaging/install.sh python,node,go
           cargo build --package ponos-tests --bins
-          target/debug/scenarios --quick
+          PONOS_TIER=test target/debug/scenarios
 
   windows-packages:
     runs-on: ubuntu-24.04
@@ -52,6 +54,7 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/toolchains
+      - uses: ./.github/actions/cache
       - run: rustup target add x86_64-pc-windows-gnu
       - run: PONOS_PROFILE=dev make package TARGET=windows-x64
       - uses: actions/upload-artifact@v5
@@ -71,6 +74,7 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/toolchains
+      - uses: ./.github/actions/cache
       - uses: actions/download-artifact@v6
         with:
           name: unoptimised-windows-x64

@@ -9,6 +9,18 @@ permissions:
   contents: read
 
 jobs:
+  ci-long:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/tier
+        with:
+          name: ci-long
+          command: make ci-long KEEP_GOING=1
+
   test-full:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
@@ -21,4 +33,5 @@ jobs:
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
       - uses: ./.github/actions/tier
         with:
-          target: test-full
+          name: test-full
+          command: make test-full ONLY=. KEEP_GOING=1 # without the tiers that other jobs run

@@ -17,6 +17,20 @@ test("a signal rejects a call that waits with its reason", async () => {
   await assert.rejects(map.waitFor(1_000_000, { signal: AbortSignal.timeout(10) }), { name: "TimeoutError" });
 });
 
+test("a signal ends the call in the core, so an enqueue that waits for room is never stored", async () => {
+  const pool = await client.pool("full", { codec: json() });
+  await pool.limitQueue({ waiting: 1 });
+  const first = await pool.enqueue("k", "fills it");
+  const controller = new AbortController();
+  const waiting = pool.enqueue("k", "waits", { waitForRoomMs: 600_000, signal: controller.signal });
+  controller.abort(reason);
+  // The room is made before the rejection is awaited: a call that went on would take it, and not hang.
+  const rejected = assert.rejects(waiting, (error) => error === reason);
+  await first.cancel();
+  await rejected;
+  assert.deepEqual(await pool.tasks("queued", 10), []);
+});
+
 test("what is no signal is refused before anything is sent", async () => {
   const stream = await client.stream("signals", { codec: json() });
   await stream.publish("t", 1);

@@ -47,6 +47,9 @@ test("exactJson keeps whole numbers of any size, and reads what others write", a
   );
   await map.incr("n", 2n ** 60n);
   assert.equal(map.get("n"), 2n ** 60n);
+  const firstInexact = 2n ** 53n + 1n;
+  await map.set("k", firstInexact);
+  assert.equal(map.get("k"), firstInexact);
   const others = await client.map("exact others", {
     codec: { name: "json", text: true, encode: String, decode: String },
   });

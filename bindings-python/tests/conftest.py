@@ -1,4 +1,4 @@
-"""Every story has an engine of its own. It runs on asyncio's event loop, and in `make ci` on uvloop."""
+"""Every story has an engine of its own. It runs on asyncio's event loop, and in `make ci-long` on uvloop."""
 
 import asyncio
 import itertools
@@ -38,27 +38,7 @@ def pytest_cmdline_main(config: pytest.Config) -> None:
     os.execv(python, [python, "-m", "pytest", *config.invocation_params.args])
 
 
-@pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """A test that is named by its node id runs whatever its tier: see pytest.ini."""
-    for argument in config.args:
-        file, _, name = argument.partition("::")
-        if not name:
-            continue
-        path = (config.invocation_params.dir / file).resolve()
-        for item in items:
-            function = item.name.partition("[")[0]
-            if name in (item.name, function) and item.path.resolve() == path:
-                item.add_marker("named")
-
-
-def pytest_terminal_summary(terminalreporter: Any) -> None:
-    deselected = terminalreporter.stats.get("deselected", [])
-    if any(item.get_closest_marker("ci") for item in deselected):
-        terminalreporter.write_line('The tests of `make ci` are deselected by default; -m "" runs them too.')
-
-
-@pytest.fixture(params=["asyncio", pytest.param("uvloop", marks=pytest.mark.ci)])
+@pytest.fixture(params=["asyncio", pytest.param("uvloop", marks=pytest.mark.tier("long"))])
 def new_loop(request: pytest.FixtureRequest) -> Callable[[], asyncio.AbstractEventLoop]:
     return pytest.importorskip(request.param).new_event_loop
 
@@ -128,10 +108,3 @@ def procfs() -> None:
 def is_full() -> bool:
     """Whether this run is part of `make test-full`."""
     return IS_FULL
-
-
-@pytest.fixture
-def real_time(is_full: bool) -> None:
-    """For a test that a slow machine can fail."""
-    if not is_full:
-        pytest.skip("a bound in real time, for PONOS_FULL=1")

@@ -101,7 +101,7 @@ def test_an_unchanged_value_is_decoded_once(run, url):
     run(story())
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_what_was_decoded_is_not_kept_for_ever(run, url):
     async def story():
         class Value:

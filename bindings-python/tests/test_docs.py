@@ -50,7 +50,7 @@ def test_an_example_runs(program):
         asyncio.run(asyncio.wait_for(done, 120))
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 @pytest.mark.usefixtures("wheel")
 def test_the_readme_runs(python):
     readme = metadata("ponos").get_payload()

@@ -12,7 +12,7 @@ from ponos_testing.paths import ROOT
 ORDER = [sys.executable, ROOT / "examples/python/order.py"]
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_airports_are_counted_exactly_though_workers_are_killed(server: str) -> None:
     program = ROOT / "examples/python/airports.py"
     ran = subprocess.run(
@@ -32,7 +32,7 @@ def test_one_order_is_shipped_and_one_refunded() -> None:
     assert (ran.stdout.splitlines(), ran.stderr, ran.returncode) == (lines, "", 0)
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_the_worker_of_orders_runs_until_it_is_terminated(server: str) -> None:
     with subprocess.Popen([*ORDER, "work", server], stdout=subprocess.PIPE, text=True) as worker:
         try:

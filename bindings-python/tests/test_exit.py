@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 import pytest
 
-pytestmark = pytest.mark.ci
+pytestmark = pytest.mark.tier("ci")
 
 BEGIN = """
 import asyncio, os, sys, threading, time
@@ -101,7 +101,7 @@ def test_a_process_ends_without_a_crash(python, how, loops, is_full):
 
 @pytest.mark.parametrize("loops", ["asyncio", "uvloop"])
 @pytest.mark.parametrize("how", WAYS)
-@pytest.mark.usefixtures("real_time")
+@pytest.mark.tier("full")  # a bound in real time
 def test_a_process_ends_soon(
     python: Callable[..., subprocess.CompletedProcess[str]], how: str, loops: str
 ) -> None:
@@ -114,7 +114,7 @@ def test_ctrl_c_ends_a_process_that_waits(loops: str) -> None:
 
 
 @pytest.mark.parametrize("loops", ["asyncio", "uvloop"])
-@pytest.mark.usefixtures("real_time")
+@pytest.mark.tier("full")  # a bound in real time
 def test_ctrl_c_ends_soon(loops: str) -> None:
     interrupt(loops, within=5)
 

@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-pytestmark = pytest.mark.ci
+pytestmark = pytest.mark.tier("ci")
 
 CHILD = """
 import asyncio, os, sys

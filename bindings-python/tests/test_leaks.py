@@ -10,19 +10,19 @@ import ponos
 import pytest
 from ponos_testing.tiers import IS_FULL
 
-pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("procfs")]
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("procfs")]
 
-#: Without PONOS_FULL=1, counts and slack are both divided by this: the bytes that a call may leave stay the same.
+#: Outside `make test-full`, counts and slack are both divided by this: the bytes that a call may leave stay the same.
 DIVISOR = 1 if IS_FULL else 5
 
 #: By how much memory may grow after the warm-up, in KiB: what is kept of each client would be far more.
 SLACK = 16 * 1024 // DIVISOR
 
 
-@pytest.fixture(autouse=True)
-def one_loop(new_loop: Callable[[], asyncio.AbstractEventLoop], is_full: bool) -> None:
-    if new_loop is not asyncio.new_event_loop and not is_full:
-        pytest.skip("the same code as on asyncio's loop, for PONOS_FULL=1")
+@pytest.fixture(params=["asyncio", pytest.param("uvloop", marks=pytest.mark.tier("full"))])
+def new_loop(request: pytest.FixtureRequest) -> Callable[[], asyncio.AbstractEventLoop]:
+    """These tests are slow, and uvloop runs the same code of Ponos as asyncio's loop."""
+    return pytest.importorskip(request.param).new_event_loop
 
 
 def usage() -> tuple[int, int, int]:

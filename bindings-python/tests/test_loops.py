@@ -192,7 +192,7 @@ def test_a_loop_closed_with_calls_in_flight_is_forgotten(new_loop, url):
     assert closed() is None
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 @pytest.mark.usefixtures("procfs")
 def test_loops_leave_no_file_descriptors(new_loop, url):
     async def story():

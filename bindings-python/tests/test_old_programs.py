@@ -189,7 +189,7 @@ def test_the_short_form_of_an_error_is_what_the_guide_says(url: str) -> None:
     assert error.partition('\n  File "')[0] == "ValueError: no\nluck"
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_every_module_path_that_runs_passes_a_type_checker(tmp_path: Path) -> None:
     aliases = {
         path: module

@@ -51,7 +51,7 @@ def crash(server):
     return worker.pid
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_a_crashed_attempt_names_its_process_and_keeps_its_log(server):
     with ponos.sync.open(server) as client:
         pool = client.pool("jobs", codec=ponos.json, lease=1)
@@ -65,7 +65,7 @@ def test_a_crashed_attempt_names_its_process_and_keeps_its_log(server):
         assert [(line.attempt, line.text) for line in task.logs().lines][:1] == [(1, "loading the photo")]
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_the_task_of_the_last_worker_is_cancelled_and_deleted_after_its_death(server):
     with ponos.sync.open(server) as client:
         pool = client.pool("jobs", codec=ponos.json, lease=1)

@@ -176,7 +176,7 @@ def test_an_exception_is_a_failure_with_its_message(run, url):
     run(story())
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("in_thread", [False, True])
 def test_a_handler_that_never_stops_does_not_keep_its_task(run, url, in_thread):
     begun, released = threading.Event(), threading.Event()
@@ -206,7 +206,7 @@ def test_a_handler_that_never_stops_does_not_keep_its_task(run, url, in_thread):
     run(story())
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_a_handler_that_blocks_the_loop_and_the_gil_keeps_its_lease_and_is_reported(server, caplog):
     async def block(job):
         await job.progress("begun")
@@ -248,7 +248,7 @@ asyncio.run(main())
 """
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_after_a_pause_a_handler_knows_at_once_that_its_task_is_lost(server):
     with ponos.sync.open(server) as client:
         pool = client.pool("p", codec=ponos.json, lease=1)

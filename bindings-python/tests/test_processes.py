@@ -12,7 +12,7 @@ import ponos.sync
 import pytest
 from ponos_testing.waiting import until
 
-pytestmark = pytest.mark.ci
+pytestmark = pytest.mark.tier("ci")
 
 PROGRAM = """
 import asyncio, ctypes, multiprocessing, os, subprocess, sys, threading, time

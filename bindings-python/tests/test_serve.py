@@ -268,7 +268,7 @@ def test_a_handler_cannot_wait_for_its_own_end(run, url):
     run(story())
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_a_handler_that_blocks_the_event_loop_keeps_its_events_and_that_is_told(server, caplog):
     blocked = 9.0  # nearly twice as long as others wait for a consumer that gives no sign of life
 
@@ -352,7 +352,7 @@ print("over")
 """
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("how", ["exit", "returns", "closes"])
 def test_a_process_ends_while_handlers_run(python, how, is_full):
     for _ in range(17 if is_full else 4):
@@ -360,7 +360,7 @@ def test_a_process_ends_while_handlers_run(python, how, is_full):
         assert (ended.returncode, ended.stdout) == ((3, "") if how == "exit" else (0, "over\n")), ended.stderr
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_a_process_forks_while_handlers_run(python):
     ended = python(BUSY, "fork")
     assert (ended.returncode, ended.stdout) == (0, "over\n"), ended.stderr

@@ -6,7 +6,7 @@ import ponos
 import pytest
 from ponos_testing.waiting import until_async
 
-pytestmark = pytest.mark.ci
+pytestmark = pytest.mark.tier("ci")
 
 
 def test_a_lost_server_and_its_return_are_told(run, start_server):

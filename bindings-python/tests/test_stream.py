@@ -412,7 +412,7 @@ def test_many_tasks_share_a_sink(run, url):
     run(story())
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_a_forked_child_has_no_events_of_its_parent(python):
     program = """
 import asyncio, os, ponos

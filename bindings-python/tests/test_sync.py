@@ -69,7 +69,7 @@ def test_who_waits_wakes_threads_and_is_woken_by_them(client):
         assert sorted(got) == [0, 1, 2, 3]
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_ctrl_c_ends_a_call_that_waits(client):
     numbers = client.map("m")
     begun = time.monotonic()
@@ -118,7 +118,7 @@ def test_handlers_run_in_threads(client):
     serving.ended()
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_a_program_that_forgets_to_close_ends_in_order(python, is_full):
     program = """
 import ponos, ponos.sync, time

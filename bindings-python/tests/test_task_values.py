@@ -545,7 +545,7 @@ async def main():
 """
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_child_processes_do_the_same(python, tmp_path):
     (tmp_path / "days.py").write_text(IN_CHILDREN)
     ran = python(

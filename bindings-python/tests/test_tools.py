@@ -40,7 +40,7 @@ def test_the_help_has_the_worker_beside_the_other_commands() -> None:
     assert "module:app" in command("help", "worker").stdout
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_ctrl_c_ends_the_command(server: str) -> None:
     words = [COMMAND, "dashboard", "--listen", "0", "--json", "--url", server]
     with subprocess.Popen(words, stdout=subprocess.PIPE) as process:

@@ -116,7 +116,7 @@ STORIES = [write, write_in_many_tasks, read_at_the_engine, commit, publish]
 STORIES += [read, merge, watch, work_through_batches, acknowledge]
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("engine", ["url", "server"])
 @pytest.mark.parametrize("story", STORIES, ids=lambda story: story.__name__)
 def test_all_else_has_its_turn(run, request, engine, story):
@@ -254,7 +254,7 @@ def test_a_timeout_ends_a_loop_of_ready_calls(run, url):
     run(story())
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 def test_ctrl_c_ends_a_loop_of_ready_calls():
     program = """
 import asyncio, ponos

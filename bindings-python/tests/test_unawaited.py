@@ -37,7 +37,7 @@ def leave_loop():
 """
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "end",
     [
@@ -52,7 +52,7 @@ def test_it_is_stored(python, server, end):
     assert (ran.returncode, "may not be stored" in ran.stderr, stored(server)) == (0, False, 40), ran.stderr
 
 
-@pytest.mark.ci
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "end",
     [

@@ -8,7 +8,7 @@ from pathlib import Path
 import ponos
 import pytest
 
-pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("wheel")]
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("wheel")]
 
 
 def test_the_version_is_that_of_the_wheel() -> None:

@@ -9,7 +9,7 @@ import pytest
 from ponos import _ponos
 from ponos_testing.paths import ROOT
 
-pytestmark = [pytest.mark.ci, pytest.mark.usefixtures("wheel")]
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("wheel")]
 
 
 def read(name: str) -> str:

@@ -12,7 +12,7 @@ import ponos
 import ponos.sync
 import pytest
 
-pytestmark = pytest.mark.ci
+pytestmark = pytest.mark.tier("ci")
 
 COMMAND = [str(Path(sys.executable).parent / "ponos"), "worker"]
 PROGRAM = """
@@ -110,10 +110,8 @@ def test_a_second_signal_stops_it_at_once(start, mails):
     assert process.wait(60) == 128 + signal.SIGTERM
 
 
-@pytest.mark.parametrize("is_timed", [False, True])
-def test_it_exits_after_its_grace_although_a_thread_still_runs(start, mails, request, is_timed):
-    if is_timed:
-        request.getfixturevalue("real_time")
+@pytest.mark.parametrize("is_timed", [False, pytest.param(True, marks=pytest.mark.tier("full"))])
+def test_it_exits_after_its_grace_although_a_thread_still_runs(start, mails, is_timed):
     process = start("--grace", "0.1")
     mails.enqueue("wait", 600)
     assert process.stdout.readline() == "begun\n"

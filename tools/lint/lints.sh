@@ -9,7 +9,7 @@ export PYTHONDONTWRITEBYTECODE=1
 # What is linted and formatted. The two suites that are left out are older than the checks.
 mapfile -t suites < <(find tests/system -mindepth 1 -maxdepth 1 -type d ! -name runtimes ! -name windows)
 everywhere=(tools docs/programs tests/programs "${suites[@]}")
-python_sources=("${everywhere[@]}" bindings-python examples/python tests/support)
+python_sources=("${everywhere[@]}" conftest.py bindings-python examples/python tests/support)
 go_sources=("${everywhere[@]}" bindings-go examples/go benches/{costs,queues,postgres})
 mapfile -t node_sources < <(find "${everywhere[@]}" -name node_modules -prune -o -name '*.mjs' -print -o -name '*.ts' -print)
 node_sources+=(bindings-node cli/web examples/node benches/{costs/caller.mjs,queues,postgres})

@@ -30,9 +30,6 @@ builds=${CARGO_TARGET_DIR:-$root/target}${cross:+/cross/$platform}
 built=$builds${cross:+/$triple}/${profile/#dev/debug}
 notices=THIRD-PARTY-NOTICES.txt
 
-# The default members of the workspace. uniffi is slow to compile, and only Kotlin needs it.
-members_without_uniffi() { cargo tree --depth 0 --prefix none | awk '$1 != "ponos-uniffi" { print $1 }' | xargs; }
-
 # One cargo call for all libraries, so that what they share is built once and their last steps run side by side.
 libraries() (
     local crates=("${languages[@]/#/--package=ponos-}")
@@ -43,10 +40,8 @@ libraries() (
     elif [ "$profile" = dev ]; then
         # The features of `cargo test`, whose core and dependencies are then used as they are. There are no
         # examples to build: asking for them is what makes cargo count the features of dev-dependencies.
-        local members
-        read -ra members < <(members_without_uniffi)
-        crates+=("${members[@]/#/--package=}" --examples)
-    elif [ "${PONOS_FULL:-}" = 1 ]; then
+        crates=(--examples)
+    elif [ "${PONOS_TIER:-}" = full ]; then
         # `make test-full` needs all of them. Each subset has other features, and would compile the core again.
         crates=(--package=ponos-{python,node,go,uniffi})
     fi

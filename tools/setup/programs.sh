@@ -10,10 +10,13 @@ setup_toolchains() {
     require_version Rust 1.95 "$(rustc --version 2>/dev/null | cut -d ' ' -f 2)" "rustup installs and updates it"
     require_version Python 3.11 "$(python3 --version 2>/dev/null | cut -d ' ' -f 2)"
     require_version Node 20 "$(node --version 2>/dev/null | tr -d v)"
-    require_version Go 1.26 "$(go version 2>/dev/null | cut -d ' ' -f 3 | sed 's/^go//')"
     has cc || fail "a C compiler is needed, as cc: install gcc or clang"
-    [ "$(go env CGO_ENABLED)" = 1 ] || fail "Go needs cgo: set CGO_ENABLED=1"
     has npm || fail "npm is needed: install it with Node"
+}
+
+setup_go() {
+    require_version Go 1.26 "$(go version 2>/dev/null | cut -d ' ' -f 3 | sed 's/^go//')"
+    [ "$(go env CGO_ENABLED)" = 1 ] || fail "Go needs cgo: set CGO_ENABLED=1"
 }
 
 setup_redis() {

@@ -128,7 +128,7 @@ async fn changes_of_others_are_heard_beside_a_lone_caller() -> Result<()> {
 
 /// Cut connections and a server that stops answering end a call as they would without it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make ci: it measures real time"]
+#[ignore = "make ci: it has a bound in real time"]
 async fn faults_end_the_call_of_who_reads_soon() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;

@@ -37,7 +37,7 @@ async fn victim_holds() {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it kills a process"]
+#[ignore = "make ci: it has a bound in real time"]
 async fn what_a_killed_worker_had_runs_elsewhere_soon_after_a_lease_and_costs_no_retry() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;

@@ -104,7 +104,7 @@ async fn a_task_runs_after_its_server_came_back_with_older_data() -> Result<()> 
 }
 
 #[tokio::test]
-#[ignore = "make ci: it kills a process"]
+#[ignore = "make ci: it has a bound in real time"]
 async fn work_goes_on_soon_after_its_server_was_restarted_with_its_data() -> Result<()> {
     let mut server = SavedServer::start("restarted-pool");
     let (pool, _worker, told) = at_work(&server, 5 * LEASE).await?;

@@ -121,7 +121,7 @@ async fn load(store: Store, ends: Arc<AtomicBool>) -> Result<(Vec<String>, Durat
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it kills a process"]
+#[ignore = "make ci: it has a bound in real time"]
 async fn all_calls_succeed_soon_when_one_of_three_is_killed() {
     let all: [String; 3] = addresses();
     let victim = Victim::start("ring::faults::victim_peer", &url(&all[2], &all, "&copies=2"));
@@ -215,7 +215,7 @@ async fn a_peer_that_was_stopped_reads_nothing_old() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it kills a process"]
+#[ignore = "make ci: it has a bound in real time"]
 async fn a_ring_that_was_split_soon_heals_by_itself_and_deleted_keys_stay_deleted() {
     let Some(line) = Line::new() else {
         report_skip("it needs root, to make a network");

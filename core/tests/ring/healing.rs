@@ -200,7 +200,7 @@ async fn settings_that_differ_from_those_of_the_ring_are_reported() -> Result<()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "it measures, and takes a minute: `make soak` runs it"]
+#[ignore = "make soak: it measures, and takes a minute"]
 #[allow(clippy::print_stdout, reason = "it tells its figures")]
 async fn soak_a_hundred_peers_form_a_ring() -> Result<()> {
     let (all, began): ([String; 100], _) = (addresses(), std::time::Instant::now());

@@ -367,7 +367,7 @@ async fn a_peer_with_too_many_calls_in_flight_refuses_more() {
 }
 
 #[tokio::test]
-#[ignore = "tombstones are kept for ten minutes: `make soak` runs it"]
+#[ignore = "make soak: tombstones are kept for ten minutes"]
 async fn soak_tombstones_are_collected_and_their_keys_stay_deleted() {
     let (ring, _one, _other) = three([""; 3]).await;
     let (store, half) = (store(&ring), KEYS / 2);

@@ -7,7 +7,7 @@ use ponos_test_support::thread_time;
 
 /// What a large map held is freed beside other work: neither who clears it waits for that, nor any other call.
 #[tokio::test]
-#[ignore = "make ci: it measures time"]
+#[ignore = "make ci: it has a bound in real time"]
 async fn a_large_map_is_cleared_as_fast_as_a_small_one() -> ponos::Result<()> {
     let client = Ponos::open("memory://large-clear").await?;
     let map = client.map("m").await?;

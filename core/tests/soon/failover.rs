@@ -177,7 +177,7 @@ async fn within(lease: u64, wanted: [u64; 2]) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make test-full: it measures real time"]
+#[ignore = "make test-full: it has a bound in real time"]
 async fn what_a_killed_worker_had_runs_elsewhere_soon() -> Result<()> {
     within(5, [5_000, 6_500]).await?;
     within(1, [1_500, 1_500]).await

@@ -160,7 +160,7 @@ fn tell(what: &str, mut gaps: Vec<Duration>) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make test-full: it measures real time"]
+#[ignore = "make test-full: it has a bound in real time"]
 async fn what_a_worker_had_that_closes_starts_elsewhere_at_once() -> Result<()> {
     let server = RedisServer::start();
     let mut team = Team::start(&server, 3).await?;
@@ -211,7 +211,7 @@ fn keys() -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make test-full: it measures real time"]
+#[ignore = "make test-full: it has a bound in real time"]
 async fn little_moves_when_a_tenth_worker_comes_and_when_the_oldest_goes() -> Result<()> {
     let server = RedisServer::start();
     let mut team = Team::start(&server, 9).await?;

@@ -80,7 +80,7 @@ async fn victim_takes_and_never_answers() -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it kills a process"]
+#[ignore = "make ci: it has a bound in real time"]
 async fn what_a_killed_consumer_held_is_delivered_to_another_soon_after_its_lease() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;

@@ -287,31 +287,31 @@ async fn in_a_cluster(confirm: &str) -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci: it has a bound in real time"]
 async fn failovers_of_sentinels_end_soon_and_lose_no_confirmed_write() -> Result<()> {
     behind_sentinels("replica").await
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci: it has a bound in real time"]
 async fn failovers_of_sentinels_end_soon_and_report_their_losses() -> Result<()> {
     behind_sentinels("none").await
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci: it has a bound in real time"]
 async fn failovers_in_a_cluster_end_soon_and_lose_no_confirmed_write() -> Result<()> {
     in_a_cluster("replica").await
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci: it has a bound in real time"]
 async fn failovers_in_a_cluster_end_soon_and_report_their_losses() -> Result<()> {
     in_a_cluster("none").await
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci: it has a bound in real time"]
 async fn slot_moves_end_soon_and_lose_nothing() -> Result<()> {
     let cluster = Cluster::start(0, STEADY);
     let url = cluster.url();

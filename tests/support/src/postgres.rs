@@ -12,7 +12,7 @@ use tempfile::TempDir;
 use crate::ports::free_port;
 use crate::programs::postgres_folder;
 use crate::server::signal;
-use crate::tiers::require_ci_tier;
+use crate::tiers::require_marker;
 
 const PATIENCE: Duration = Duration::from_secs(60);
 
@@ -92,7 +92,7 @@ impl PostgresServer {
     /// Starts one with further settings, such as `["synchronous_commit=off"]`.
     #[must_use]
     pub fn with(settings: &[&str]) -> Self {
-        require_ci_tier("needs Postgres");
+        require_marker("it needs Postgres");
         let mut server = Self::without_data(settings);
         run(command("cp").arg("-a").arg(template()).arg(server.data()));
         server.restart();

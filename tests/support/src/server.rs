@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use crate::ports::free_port;
 use crate::programs::redis_server;
-use crate::tiers::require_ci_tier;
+use crate::tiers::require_marker;
 
 const PATIENCE: Duration = Duration::from_secs(20);
 
@@ -88,7 +88,7 @@ impl RedisServer {
 
     /// Kills it (SIGKILL) and waits for its end.
     pub fn kill(&mut self) {
-        require_ci_tier("kills a process");
+        require_marker("it kills a process");
         self.end();
     }
 
@@ -184,7 +184,7 @@ impl RedisServer {
 /// # Panics
 /// If there is none.
 pub fn pause(process: u32, stands: bool) {
-    require_ci_tier("stops a process");
+    require_marker("it stops a process");
     signal(process, if stands { libc::SIGSTOP } else { libc::SIGCONT });
 }
 

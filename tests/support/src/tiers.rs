@@ -1,18 +1,18 @@
-//! Test tiers and skips. Plain `cargo test` runs the quick tests, and `make ci` adds those marked `#[ignore]`.
+//! Test tiers and skips. Plain `cargo test` runs the quick tests, and the text of an `#[ignore]` names a slower tier.
 
 use std::io::Write;
 
-/// Keeps a test out of plain `cargo test`, which has to pass on any machine. `reason` completes "a test that …".
+/// Keeps a test out of plain `cargo test`, which has to pass on any machine.
 ///
 /// # Panics
 /// If plain `cargo test` runs the caller.
-pub(crate) fn require_ci_tier(reason: &str) {
+pub(crate) fn require_marker(reason: &str) {
     let program = std::env::current_exe().expect("a test knows its program");
     // The benchmarks and the scenarios use this crate too, and their programs lie one folder higher.
     let is_test = program.parent().is_some_and(|folder| folder.ends_with("deps"));
     let runs_ignored = std::env::args().any(|word| word == "--ignored" || word == "--include-ignored");
     let is_plain_run = is_test && !runs_ignored && std::env::var_os("NEXTEST").is_none();
-    assert!(!is_plain_run, "a test that {reason} needs #[ignore = \"make ci: it {reason}\"]");
+    assert!(!is_plain_run, "this test needs #[ignore = \"make ci-long: {reason}\"]");
 }
 
 /// Reports that the calling test, or one of its checks, cannot run. Rust's test harness has no such outcome,

@@ -6,7 +6,7 @@ use std::process::{Child, Command, Stdio};
 use crate::line::Line;
 use crate::network::APART;
 use crate::server::pause;
-use crate::tiers::require_ci_tier;
+use crate::tiers::require_marker;
 
 /// The variable with the url that the process is to open.
 const URL: &str = "PONOS_TEST_URL";
@@ -37,7 +37,7 @@ impl Victim {
     }
 
     fn run(before: &[&str], test: &str, url: &str) -> Self {
-        require_ci_tier("kills a process");
+        require_marker("it kills a process");
         assert!(test.contains("::victim_"), "nextest leaves out {test} only if its name begins with victim_");
         let program = std::env::current_exe().expect("a test knows its program");
         let mut words = before.iter().map(AsRef::<OsStr>::as_ref).chain([program.as_os_str()]);

@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-/// How long anything may take that must happen. Beside other stages, a test may get a tenth of a core.
+/// How long anything may take that must happen. It only detects a hang, so it is far longer than a slow machine needs.
 pub const HANG_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Adds timeouts that only a hang exceeds to a URL without parameters. A busy machine can exceed the defaults.

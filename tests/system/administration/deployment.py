@@ -29,7 +29,7 @@ class Event:
     loses: str = "nothing"
     #: Whether running tasks go on. They do not if a worker cannot tell the outage from being cut off.
     keeps_tasks: bool = True
-    in_ci: bool = False
+    tier: str = "full"
     #: Options of the deployment.
     layout: dict = field(default_factory=dict)
 

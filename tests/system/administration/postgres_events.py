@@ -31,7 +31,7 @@ def backups_under_load(site):
     site.tool("pg_basebackup", "--checkpoint=fast", "--no-sync", "--pgdata=base", "--dbname", site.server.url)
 
 
-@event(loses="recent", in_ci=True)
+@event(loses="recent", tier="long")
 def a_plain_dump_is_restored_slowly(site):
     site.back_up("--clean")
     site.work_a_while()
@@ -159,7 +159,7 @@ def add_waiting_orders(site):
         SELECT ponos.enqueue('jobs', 'invoice', key) FROM added""")
 
 
-@event(layout=POOLED, keeps_tasks=False, in_ci=True)
+@event(layout=POOLED, keeps_tasks=False, tier="long")
 def a_move_by_logical_replication(site):
     new = site.new_server()
     on_new = site.url_of("ponos", new)
@@ -229,7 +229,7 @@ def reindex_and_cluster(site):
         site.sql(statement)
 
 
-@event(in_ci=True)
+@event(tier="long")
 def a_migration_holds_a_lock(site):
     with psycopg.connect(site.url_of("shop"), application_name="migration") as connection:
         connection.execute("LOCK ponos.rows")
@@ -368,7 +368,7 @@ def the_pooler_is_restarted(site):
     site.pooler.start()
 
 
-@event(layout=WITH_LISTEN_URL, in_ci=True)
+@event(layout=WITH_LISTEN_URL, tier="long")
 def long_transactions_fill_the_pooler(site):
     with ExitStack() as connections:
         for _ in range(POOLER_SIZE):

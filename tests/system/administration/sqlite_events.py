@@ -21,7 +21,7 @@ while True:
 """
 
 
-@event(loses="all", in_ci=True)
+@event(loses="all", tier="long")
 def all_files_are_deleted(site):
     site.remove("", "-lock", "-shm", "-wal")
     site.expect_outage("was deleted", for_doctor="does not exist")
@@ -58,7 +58,7 @@ def the_file_is_moved_away_and_back(site):
     site.copy.rename(site.file)
 
 
-@event(loses="recent", in_ci=True)
+@event(loses="recent", tier="long")
 def a_backup_is_moved_over_the_file(site):
     site.back_up()
     site.work_a_while()
@@ -114,7 +114,7 @@ def a_hard_link_is_opened(site):
         ponos.sync.open(f"sqlite:///{site.copy}")
 
 
-@event(in_ci=True)
+@event(tier="long")
 def another_program_keeps_a_transaction_open(site):
     with connect(site.file) as connection:
         connection.execute("BEGIN IMMEDIATE")
@@ -138,7 +138,7 @@ def a_writer_is_stopped(site):
         writer.kill()
 
 
-@event(layout={"shares_file": True}, in_ci=True)
+@event(layout={"shares_file": True}, tier="long")
 def a_second_sqlite_library_uses_the_file(site):
     for application in site.applications:
         application.wait_for_more("ordered", 15)

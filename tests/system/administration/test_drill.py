@@ -5,13 +5,13 @@ import pytest
 import sqlite_events
 from on_postgres import OnPostgres
 from on_sqlite import OnSqlite
-from ponos_testing.tiers import IS_FULL
 
 
 def each_of(events):
-    return pytest.mark.parametrize(
-        "event", [each for each in events if each.in_ci or IS_FULL], ids=lambda event: event.happen.__name__
-    )
+    cases = [
+        pytest.param(event, id=event.happen.__name__, marks=pytest.mark.tier(event.tier)) for event in events
+    ]
+    return pytest.mark.parametrize("event", cases)
 
 
 def go_through(event, site, start):

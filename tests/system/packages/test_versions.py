@@ -8,7 +8,7 @@ from main import SURFACES
 
 NUMBER = r"(\d+\.\d+\.\d+)"
 GO_MODULE = rf"ponos-go\S* v{NUMBER}"
-UNLISTED_SURFACES = {"0.2.0": {"features", "sql"}}
+UNLISTED_SURFACES = {"0.2.0": {"django", "features", "sql"}, "0.3.0": {"django"}}
 PLACES = {
     "package.json": rf'"version": "{NUMBER}"',
     "bindings-node/package.json": rf'"version": "{NUMBER}"',

@@ -5,15 +5,20 @@ import time
 
 import ponos.sync
 import pytest
-from ledger import Ledger
+from ponos_testing.ledger import Ledger
 from ponos_testing.postgres import PgBouncer
 from ponos_testing.tiers import IS_FULL
-from ponos_testing.waiting import HANG_SECONDS, until
+from ponos_testing.waiting import real_time_bound, until
 
-WAYS = [(signal.SIGKILL, False), (signal.SIGSTOP, True), (signal.SIGKILL, True), (signal.SIGSTOP, False)]
+WAYS = [
+    (signal.SIGKILL, False),
+    (signal.SIGSTOP, True),
+    pytest.param(signal.SIGKILL, True, marks=pytest.mark.tier("full")),
+    pytest.param(signal.SIGSTOP, False, marks=pytest.mark.tier("full")),
+]
 
 
-@pytest.mark.parametrize(("how", "is_pooled"), WAYS if IS_FULL else WAYS[:2])
+@pytest.mark.parametrize(("how", "is_pooled"), WAYS)
 def test_others_go_on_without_the_applier(db, start, endings, how, is_pooled):
     hosts = [endings.enter_context(PgBouncer(db.server))] if is_pooled else []
     client = endings.enter_context(ponos.sync.open(db.url(*hosts)))
@@ -31,7 +36,7 @@ def test_others_go_on_without_the_applier(db, start, endings, how, is_pooled):
         assert counts.incr("n").value == number + 1
         taken = time.monotonic() - began
         print(f"a write has taken {taken:.2f} s")
-        assert taken <= (1 if IS_FULL else HANG_SECONDS)
+        real_time_bound(taken, 1)
         process.end()
 
 

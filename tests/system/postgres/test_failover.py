@@ -10,7 +10,7 @@ import pytest
 from observed import finding, metric
 from ponos_testing.postgres import PgBouncer, Service
 from ponos_testing.tiers import IS_FULL
-from ponos_testing.waiting import HANG_SECONDS, until
+from ponos_testing.waiting import HANG_SECONDS, real_time_bound, until
 from replicas import standby_of, wait_until_level
 
 ECHO = {"echo": lambda job: job.payload}
@@ -21,7 +21,7 @@ def assert_work_goes_on(pool, what):
     assert pool.enqueue("echo", b"x").result(timeout=HANG_SECONDS) == b"x"
     taken = time.monotonic() - began
     print(f"work goes on {taken:.2f} s after {what}")
-    assert taken <= (2 if IS_FULL else HANG_SECONDS)
+    real_time_bound(taken, 2)
 
 
 def test_of_several_hosts_the_primary_is_used_and_a_standby_alone_is_refused(own_db, endings):
@@ -52,7 +52,7 @@ def test_a_client_leaves_a_server_that_has_become_read_only(own_db):
         assert metric(client.metrics(), "losses_total") == 0
 
 
-@pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGQUIT] if IS_FULL else [signal.SIGINT])
+@pytest.mark.parametrize("how", [signal.SIGINT, pytest.param(signal.SIGQUIT, marks=pytest.mark.tier("full"))])
 def test_work_goes_on_after_a_restart_and_no_loss_is_reported(own_db, how):
     db = own_db()
     with (
@@ -96,7 +96,7 @@ def test_an_outage_that_is_longer_than_the_lease_starts_a_handler_again(own_db):
             assert task.result(timeout=HANG_SECONDS) == b"3"
 
 
-@pytest.mark.parametrize("is_pooled", [False, True] if IS_FULL else [True])
+@pytest.mark.parametrize("is_pooled", [pytest.param(False, marks=pytest.mark.tier("full")), True])
 def test_work_goes_on_after_the_promotion_of_a_synchronous_replica(own_db, endings, is_pooled):
     db = own_db()
     standby = standby_of(db, own_db, is_synchronous=True)
@@ -117,7 +117,7 @@ def test_work_goes_on_after_the_promotion_of_a_synchronous_replica(own_db, endin
         assert metric(producer.metrics(), "losses_total") == 0
 
 
-@pytest.mark.parametrize("later_commits", [0, 25] if IS_FULL else [25])
+@pytest.mark.parametrize("later_commits", [pytest.param(0, marks=pytest.mark.tier("full")), 25])
 def test_the_writes_that_a_promoted_replica_lacks_are_reported_as_lost(own_db, start, later_commits):
     db = own_db()
     standby = standby_of(db, own_db, is_synchronous=False)

@@ -8,8 +8,7 @@ import time
 
 import ponos.sync
 import pytest
-from languages import LANGUAGES, service
-from ledger import Ledger
+from ponos_testing.ledger import LANGUAGES, Ledger, build_services
 from ponos_testing.postgres import PgBouncer
 from ponos_testing.tiers import IS_FULL
 from ponos_testing.waiting import until
@@ -21,15 +20,13 @@ SEED = int(os.environ.get("PONOS_SEED", "1"))
 PAUSES = (0.05, 0.3, 1.5, 6.0) if IS_FULL else (1.5,)
 
 
-@pytest.mark.parametrize("is_pooled", [False, True] if IS_FULL else [False])
+@pytest.mark.parametrize("is_pooled", [False, pytest.param(True, marks=pytest.mark.tier("full"))])
 def test_nothing_is_lost_or_doubled_under_kills_pauses_restarts_and_a_promotion(
     own_db, endings, start, is_pooled
 ):
     print(f"PONOS_SEED={SEED}")
     dice = random.Random(SEED)
-    # No service works while another is built.
-    for language in LANGUAGES:
-        service(language)
+    build_services()
     # Ponos has to override this. A crash then loses what was committed without waiting.
     db = own_db("synchronous_commit=off")
     ponos.sync.open(db.url()).close()

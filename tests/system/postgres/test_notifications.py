@@ -12,7 +12,7 @@ from observed import finding
 from ponos_testing.ports import free_port
 from ponos_testing.postgres import PgBouncer
 from ponos_testing.tiers import IS_FULL
-from ponos_testing.waiting import HANG_SECONDS, until
+from ponos_testing.waiting import HANG_SECONDS, real_time_bound, until
 
 #: A server lets one transaction at a time hold this lock, from just before its commit until that has ended.
 NOTIFY_LOCKS = "SELECT pid FROM pg_locks WHERE locktype = 'object' AND classid = 'pg_database'::regclass"
@@ -194,7 +194,7 @@ def test_a_listener_that_falls_silent_delays_no_task_for_good(db):
                 began = time.monotonic()
                 assert writer.pool("jobs").enqueue("echo", b"x").result(timeout=HANG_SECONDS) == b"x"
                 print(f"a task has taken {time.monotonic() - began:.2f} s")
-                assert time.monotonic() - began < (2 if IS_FULL else HANG_SECONDS)
+                real_time_bound(time.monotonic() - began, 2)
 
 
 def test_an_idle_producer_sends_nothing_and_a_worker_sends_heartbeats(db, client):
@@ -232,7 +232,7 @@ def test_a_client_works_while_its_listen_url_is_out_of_reach(db):
 
 def test_work_goes_on_while_the_queue_of_notifications_is_full(db, own_db):
     if db.rows("SELECT FROM pg_settings WHERE name = 'max_notify_queue_pages'") == []:
-        pytest.skip("before Postgres 17 the queue has 8 GB: for make test-full")
+        pytest.skip("it needs Postgres 17: before that, the queue has 8 GB")
     db = own_db("max_notify_queue_pages=64")
     with ponos.sync.open(db.url()) as earlier, db.connect() as stalled:
         stalled.execute("LISTEN other")

@@ -32,7 +32,7 @@ def wasteful(after, before=None):
     return {table: rows for table, rows in averages.items() if rows > ROWS_FOR_A_SEARCH}
 
 
-@pytest.mark.parametrize("has_written", [False, True] if IS_FULL else [True])
+@pytest.mark.parametrize("has_written", [pytest.param(False, marks=pytest.mark.tier("full")), True])
 def test_searches_do_not_read_the_dead_rows_that_an_old_snapshot_keeps(db, has_written):
     with ponos.sync.open(db.url()) as client:
         client.pool("jobs")
@@ -120,7 +120,7 @@ def test_the_tables_stop_growing_under_steady_work(db, client):
     assert db.value("SELECT count(*) FROM ponos.rows") < 300
 
 
-@pytest.mark.skipif(not IS_FULL, reason="a soak, for PONOS_FULL=1")
+@pytest.mark.tier("full")  # a soak
 def test_autovacuum_alone_keeps_the_tables_small(own_db):
     db = own_db("autovacuum_naptime=1")
     sizes = []

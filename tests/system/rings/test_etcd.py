@@ -9,10 +9,11 @@ from deployment import PATIENT, REAL_TIME, Plan, live_through_deployments, regis
 from ponos_testing.ports import free_port
 from ponos_testing.processes import run
 from ponos_testing.registries import Etcd
-from ponos_testing.tiers import IS_FULL
 
-ONLY_FULL = pytest.mark.skipif(not IS_FULL, reason="bounds in real time, for PONOS_FULL=1")
-PLANS = [pytest.param(PATIENT, id="patient"), pytest.param(REAL_TIME, id="real_time", marks=ONLY_FULL)]
+PLANS = [
+    pytest.param(PATIENT, id="patient"),
+    pytest.param(REAL_TIME, id="real_time", marks=pytest.mark.tier("full")),
+]
 
 
 @pytest.mark.parametrize("plan", PLANS)

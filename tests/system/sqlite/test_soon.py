@@ -7,10 +7,9 @@ import ponos.sync
 import pytest
 from disk import url_of
 from launch import program
-from ponos_testing.tiers import IS_FULL
 from ponos_testing.waiting import HANG_SECONDS
 
-pytestmark = pytest.mark.skipif(not IS_FULL, reason="bounds in real time, for PONOS_FULL=1")
+pytestmark = pytest.mark.tier("full")
 
 
 @pytest.mark.parametrize("sort", ["task", "request"])

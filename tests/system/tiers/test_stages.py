@@ -23,7 +23,7 @@ def refusal_of_setup(name, **variables):
 
 
 def test_redis_is_the_only_server_of_make_test_and_make_check():
-    assert set(table.programs_of(STAGES.select("test"))) == {"redis", "packaging", "pytest"}
+    assert set(table.programs_of(STAGES.select("test"))) == {"redis", "pytest", "typescript"}
     assert set(table.programs_of(STAGES.select("check"))) == {"redis", "linters"}
 
 

@@ -1,6 +1,7 @@
 """The runner of the test tiers, on small tables of real commands."""
 
 import re
+import subprocess
 import sys
 from pathlib import Path
 
@@ -9,8 +10,8 @@ import pytest
 import table
 
 HEAD = """
-expected_skips = ["for another tier"]
-tiers.test = { environment = { COLOUR = "green" }, hang_minutes = 5 }
+tiers.test = { environment = { COLOUR = "green" }, hang_minutes = 5, expected_skips = ["for another tier"] }
+tiers.long = { environment = {}, part_count = 2 }
 tiers.full = { environment = {}, serial = true, hang_minutes = 5 }
 tiers.impatient = { environment = {}, hang_minutes = 0.005 }
 lanes = { tests = { width = 2 }, serial = { width = 1 } }
@@ -22,7 +23,8 @@ lanes = { tests = { width = 2 }, serial = { width = 1 } }
 def in_an_empty_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(main, "PRELUDE", "")
-    monkeypatch.delenv("BUILT", raising=False)
+    for name in ("BUILT", "KEEP_GOING", "PART"):
+        monkeypatch.delenv(name, raising=False)
 
 
 def stage(name, command, tiers=("test", "full"), **settings):
@@ -53,7 +55,14 @@ def test_a_stage_waits_for_room(lane, tier):
     )
 
 
-def test_a_failure_fails_the_run_and_skips_only_what_needs_it(capsys):
+def test_the_first_failure_stops_the_run(capsys):
+    assert not passes(stage("slow", "sleep 600"), stage("lint", "false"), stage("later", "touch later"))
+    assert not Path("later").exists()
+    assert capsys.readouterr().out.endswith("0 passed, 1 failed, 2 not run\n")
+
+
+def test_a_run_that_keeps_going_skips_only_what_needs_the_failed_stage(capsys, monkeypatch):
+    monkeypatch.setenv("KEEP_GOING", "1")
     assert not passes(
         stage("build", "echo the cause; false | cat; true"),
         stage("tests", "true", needs=["build"]),
@@ -75,16 +84,59 @@ def test_a_stage_that_hangs_is_ended(capsys):
     assert "it hangs" in capsys.readouterr().out
 
 
-def test_a_tier_repeats_no_stage_of_the_one_before(monkeypatch):
+def test_a_tier_repeats_no_build_of_the_one_before(monkeypatch):
     stages = [
         stage("build", "mkdir built", tiers=[]),
         stage("quick", "mkdir built/quick", tiers=["test"], needs=["build"]),
         stage("slow", "mkdir built/slow", tiers=["full"], needs=["build"]),
+        stage("suite", "echo run >>runs"),
     ]
     assert passes(*stages)
     monkeypatch.setenv("AFTER", "test")
     assert passes(*stages, tier="full")
     assert Path("built/slow").exists()
+    assert Path("runs").read_text().split() == ["run", "run"], "each tier has its own tests in a suite"
+
+
+PARTS = [stage(f"suite {part}", f"touch {part}", tiers=["long"], part=part) for part in (1, 2)]
+
+
+def played_parts(monkeypatch, choice):
+    monkeypatch.setenv("PART", choice)
+    assert passes(*PARTS, tier="long")
+    played = sorted(Path().glob("[12]"))
+    for file in played:
+        file.unlink()
+    return [file.name for file in played]
+
+
+def test_a_run_plays_the_part_that_it_is_asked_for_or_else_all(monkeypatch):
+    assert played_parts(monkeypatch, "2") == ["2"]
+    assert played_parts(monkeypatch, "") == ["1", "2"]
+    with pytest.raises(table.TableError, match="from 1 to 2"):
+        played_parts(monkeypatch, "3")
+
+
+def test_a_commit_always_chooses_the_same_part_and_a_few_commits_cover_all(monkeypatch):
+    # With fixed names and dates, the hashes are the same in each run.
+    monkeypatch.setenv("GIT_CONFIG_GLOBAL", "/dev/null")
+    for role in ("AUTHOR", "COMMITTER"):
+        monkeypatch.setenv(f"GIT_{role}_NAME", "test")
+        monkeypatch.setenv(f"GIT_{role}_EMAIL", "test@example.com")
+        monkeypatch.setenv(f"GIT_{role}_DATE", "2026-01-01T00:00:00Z")
+    subprocess.run(["git", "init", "--quiet"], check=True)
+    covered = set()
+    for _ in range(6):
+        subprocess.run(["git", "commit", "--quiet", "--allow-empty", "--message", "change"], check=True)
+        (part,) = played_parts(monkeypatch, "commit")
+        assert played_parts(monkeypatch, "commit") == [part]
+        covered.add(part)
+    assert covered == {"1", "2"}
+
+
+def test_a_stage_that_no_part_would_play_is_refused():
+    with pytest.raises(table.TableError, match="needs a `part`"):
+        passes(stage("suite", "true", tiers=["long"]), tier="long")
 
 
 def write_setup(command):
@@ -148,6 +200,13 @@ def test_an_unexpected_skip_is_named_and_fails_a_strict_run(
     monkeypatch.setenv("STRICT", strict)
     assert passes(stage("suite", f"{command} {file}")) == has_passed
     assert (reason in capsys.readouterr().out.splitlines()[-2]) == (reason == "it needs root")
+
+
+@pytest.mark.parametrize(("own", "has_passed"), [([], False), (["for another tier"], True)])
+def test_a_skip_that_one_tier_expects_fails_another_unless_the_stage_expects_it(monkeypatch, own, has_passed):
+    monkeypatch.setenv("STRICT", "1")
+    skipping = stage("suite", "echo SKIPPED a: for another tier", expected_skips=own)
+    assert passes(skipping, tier="full") == has_passed
 
 
 def test_only_selects_stages_with_what_they_need(monkeypatch):

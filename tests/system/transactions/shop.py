@@ -6,12 +6,8 @@ from typing import Any
 
 import ponos.sync
 import psycopg
-import pytest
 from ponos_testing.postgres import Postgres
-from ponos_testing.tiers import IS_FULL
 from ponos_testing.waiting import HANG_SECONDS, until
-
-only_in_full = pytest.mark.skipif(not IS_FULL, reason="needs PONOS_FULL=1")
 
 _numbers = itertools.count()
 

@@ -12,7 +12,7 @@ import pytest
 import story
 from ponos_testing.paths import ROOT
 from ponos_testing.waiting import HANG_SECONDS
-from shop import Shop, only_in_full
+from shop import Shop
 
 HERE = Path(__file__).parent
 INSTALLED = ROOT / "target/installed"
@@ -79,7 +79,10 @@ def prisma(node_project: Path, tmp_path_factory: pytest.TempPathFactory) -> None
 @pytest.fixture(
     params=[
         "pg",
-        *(pytest.param(name, marks=only_in_full) for name in ("drizzle", "knex", "postgres", "prisma")),
+        *(
+            pytest.param(name, marks=pytest.mark.tier("full"))
+            for name in ("drizzle", "knex", "postgres", "prisma")
+        ),
     ]
 )
 def node_driver(request: pytest.FixtureRequest) -> str:
@@ -119,13 +122,13 @@ def go_producer(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder / "producer"
 
 
-@only_in_full
+@pytest.mark.tier("full")
 @pytest.mark.parametrize("driver", ["pgx", "sql"])
 def test_a_driver_of_go(shop: Shop, go_producer: Path, driver: str) -> None:
     check_story(shop, [go_producer, driver])
 
 
-@only_in_full
+@pytest.mark.tier("full")
 def test_the_recipe_for_go(shop: Shop, go_producer: Path) -> None:
     check_recipe(shop, [go_producer, "guide"])
 
@@ -139,11 +142,11 @@ def kotlin_producer(tmp_path_factory: pytest.TempPathFactory) -> Command:
     return ["java", f"@{INSTALLED}/kotlin/transactions/options", "ProducerKt"]
 
 
-@only_in_full
+@pytest.mark.tier("full")
 def test_jdbc(shop: Shop, kotlin_producer: Command) -> None:
     check_story(shop, [*kotlin_producer, "jdbc"])
 
 
-@only_in_full
+@pytest.mark.tier("full")
 def test_the_recipe_for_kotlin(shop: Shop, kotlin_producer: Command) -> None:
     check_recipe(shop, [*kotlin_producer, "guide"])

@@ -42,15 +42,19 @@ class Rust(Compiled):
 
     @cached_property
     def artifacts(self) -> dict[str, Json]:
-        """What cargo says about the workspace's libraries and all that they depend on, by package id.
+        """What cargo says about the public crates and all that they depend on, by package id.
 
-        These are the artifacts of the lint `cargo clippy --workspace --all-targets -- -D warnings`, so nothing is compiled twice.
-        Asking for examples makes cargo count the features of dev-dependencies, as the lint does.
+        These are the artifacts of `make test`, so nothing is compiled twice.
         """
-        flags = ["--locked", "--workspace", "--lib", "--examples", "--message-format=json-render-diagnostics"]
-        said = output("cargo", "clippy", *flags, "--", "-D", "warnings", cwd=self.tree)
-        built = [each for each in map(json.loads, said.splitlines()) if each["reason"] == "compiler-artifact"]
-        return {each["package_id"]: each for each in built if can_be_imported(each)}
+        flags = ["--locked", "--test", "*", "--message-format=json-render-diagnostics"]
+        said = output("cargo", "build", *flags, cwd=self.tree)
+        messages = [
+            each for each in map(json.loads, said.splitlines()) if each["reason"] == "compiler-artifact"
+        ]
+        built = [each for each in messages if each["target"]["kind"][0] in ("lib", "proc-macro")]
+        # Macros and build scripts have their own builds of some crates, so a name alone is ambiguous.
+        used = {name for each in built if each["target"]["name"] in PUBLIC for name in crates_in(each)}
+        return {each["package_id"]: each for each in built if crate_of(each) in used}
 
     @cached_property
     def libraries(self) -> dict[str, Path]:
@@ -107,15 +111,16 @@ class Rust(Compiled):
         return dict(json.loads((self.scratch / f"{target['name']}.json").read_text()))
 
 
-def can_be_imported(artifact: Json) -> bool:
-    """Whether the checked libraries use this one among the artifacts of its package."""
-    kind = artifact["target"]["kind"][0]
-    suffixes = {Path(file).suffix for file in artifact["filenames"]}
-    # The workspace's macros are also checked, but only their shared library can run.
-    if kind == "proc-macro":
-        return suffixes != {".rmeta"}
-    # Macros and build scripts have their own builds of some crates, with an rlib.
-    return kind not in ("example", "custom-build") and ".rlib" not in suffixes
+def crate_of(artifact: Json) -> str:
+    """The name of a compiled crate with its hash, such as `serde-0123456789abcdef`."""
+    library = next(Path(file) for file in artifact["filenames"] if Path(file).parent.name == "deps")
+    return library.stem.removeprefix("lib")
+
+
+def crates_in(artifact: Json) -> list[str]:
+    """A compiled crate and all that it was compiled against, each as `crate_of` names it."""
+    said = output("rustc", "-Zls=root", artifact["filenames"][0], RUSTC_BOOTSTRAP="1")
+    return re.findall(r"(?m)^(?:name|\d+) (\S+)", said)
 
 
 class UnnamedError(Exception):
@@ -222,7 +227,9 @@ class Item:
                 if not is_hidden(self.index[str(number)]):
                     yield from self.implementation(self.index[str(number)]["inner"]["impl"])
         else:
-            raise ToolError(f"there is no form for the {kind} {self.path}: teach tools/release/api/rust_api.py")
+            raise ToolError(
+                f"there is no form for the {kind} {self.path}: teach tools/release/api/rust_api.py"
+            )
 
     def applied(self, inner: Json) -> str:
         return self.path + angled([each["name"] for each in inner["generics"]["params"]])
@@ -365,7 +372,9 @@ class Item:
             elif kind == "assoc_const" and member["value"] is None:
                 required.append(f"const {name}: {self.type(member['type'])} = panic!();")
             elif kind == "assoc_type":
-                raise ToolError(f"there is no form for the type {trait}::{name}: teach tools/release/api/rust_api.py")
+                raise ToolError(
+                    f"there is no form for the type {trait}::{name}: teach tools/release/api/rust_api.py"
+                )
         parameters, where = self.generics([inner["generics"]])
         yield " {}", f"struct S; impl{parameters} {trait} for S{where} {{ {' '.join(required)} }}"
 
@@ -509,7 +518,9 @@ class Item:
                 )
             case "qualified_path":
                 return f"<{self.type(inner['self_type'])} as {self.named(inner['trait'])}>::{inner['name']}"
-        raise ToolError(f"there is no form for the {kind} in {self.path}: teach tools/release/api/rust_api.py")
+        raise ToolError(
+            f"there is no form for the {kind} in {self.path}: teach tools/release/api/rust_api.py"
+        )
 
 
 def higher(of: Json) -> str:

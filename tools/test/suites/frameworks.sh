@@ -1,14 +1,8 @@
 # shellcheck shell=bash
-# Ponos in frameworks and on Kubernetes, for tools/test/stages.toml: one function for each stage. To be sourced at the root, after full-suites.sh.
-# Only test_frameworks and test_transactions are quick. The others install their frameworks, and are for `make test-full`.
+# Ponos in frameworks and on Kubernetes, for tools/test/stages.toml: one function for each stage. To be sourced at the root, after full.sh.
+# They install their frameworks, so they are for `make test-full`.
 
 frameworks=$PWD/target/frameworks
-
-# Django 5.2 with the backport, the manifests' commands and KEDA's queries.
-test_frameworks() { test_python tests/system/frameworks; }
-
-# Tasks in the transactions of Python's drivers and of node-postgres. PONOS_FULL=1 adds Drizzle, Prisma, Go and JDBC.
-test_transactions() { test_python tests/system/transactions; }
 
 # from_conda FOLDER PROGRAM PACKAGE…: installs the packages, unless the folder has the program.
 from_conda() {

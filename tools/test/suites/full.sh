@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The stages that only `make test-full` has, for tools/test/stages.toml. To be sourced at the root, after suites.sh.
+# The stages that only `make test-full` has, for tools/test/stages.toml. To be sourced at the root, after packages.sh.
 
 export PONOS_RELEASED=$PWD/target/released
 export PONOS_SERVERS=$PWD/target/servers
@@ -25,7 +25,7 @@ on_server() {
     fi
     export PONOS_REDIS_SERVER=$home/bin/$1
     "$PONOS_REDIS_SERVER" --version
-    rust_tests --run-ignored=all --filterset 'kind(test) and test(/^(engine::conformance|engine::scripts|formats|topology)::/)'
+    rust_tests --filterset 'kind(test) and test(/^(engine::conformance|engine::scripts|formats|topology)::/)'
     target/debug/scenarios rust
     test_python tests/system/stored_data
 }
@@ -35,8 +35,8 @@ on_newest_postgres() {
     from_conda "$PONOS_SERVERS/postgres" postgres postgresql
     export PONOS_POSTGRES_BIN=$PONOS_SERVERS/postgres/bin
     "$PONOS_POSTGRES_BIN/postgres" --version
-    PONOS_FULL='' test_postgres
-    test_formats
+    PONOS_TIER='' test_postgres
+    test_python tests/system/stored_data
 }
 
 # drill_on SERVER: all events on the oldest Postgres or on the newest. pg_upgrade goes to the newest.
@@ -67,9 +67,9 @@ free_seeds() {
     export PONOS_SEED=${PONOS_SEED:-$(date +%s)}
     export PROPTEST_RNG_SEED=$PONOS_SEED
     echo "PONOS_SEED=$PONOS_SEED"
-    rust_tests --run-ignored=all --filterset 'kind(lib) or test(/^(decoders|engine::scripts)::/)'
+    rust_tests --filterset 'kind(lib) or test(/^(decoders|engine::scripts)::/)'
     tools/test/sim.sh test same_answers::
-    PROPTEST_CASES=20000 rust_tests --run-ignored=all --profile long --lib sidecar::
+    PROPTEST_CASES=20000 rust_tests --build=--lib --profile long --filterset 'test(sidecar::)'
     PONOS_PIPELINES=3000 test_python tests/system/sidecar/test_against_redis.py
 }
 
@@ -78,5 +78,5 @@ real_time() {
     # A call whose cost grows with this backlog takes longer. The first calls of a script come close: see benches/results/faults.md.
     export PONOS_SLOW_CALL=25000
     # The bounds are promises about the code that users run, which is optimised.
-    rust_tests --run-ignored=all --profile real-time --release --package ponos --test integration
+    rust_tests --real-time --build '--release --package ponos --test integration' --test-threads 1
 }

@@ -2,7 +2,7 @@
 # The tests of the installed packages, for tools/test/stages.toml: one function for each stage. To be sourced at the root.
 # Once the packages are installed, the stages may run side by side: they share no port, server or folder.
 #
-#   PONOS_FULL=1                           adds the bounds in real time, and every language on every engine
+#   PONOS_TIER=test,ci,long or full        the tiers whose tests run; full has all, and every language on every engine
 #   PONOS_PRIMITIVE=map|stream|pool|ring   leaves only that primitive's tests in the languages' suites, the scenarios and cross
 
 # Tests run in the installed places: this is how they find the files of this tree (the scenarios, say).
@@ -10,9 +10,9 @@ export PONOS_ROOT=$PWD
 export PONOS_INSTALLED=$PWD/target/installed
 export PYTHONDONTWRITEBYTECODE=1
 
-# The stages link a dozen Go programs with the unoptimised library, at which GNU ld is slow. PONOS_FULL=1 links as users do.
+# The stages link a dozen Go programs with the unoptimised library, at which GNU ld is slow. The full tier links as users do.
 rust_linkers=$(rustc --print target-libdir)/../bin/gcc-ld
-if [ "${PONOS_FULL:-}" != 1 ] && [ -x "$rust_linkers/ld.lld" ]; then
+if [ "${PONOS_TIER:-}" != full ] && [ -x "$rust_linkers/ld.lld" ]; then
     export PATH=$PATH:$rust_linkers CGO_LDFLAGS=-fuse-ld=lld
 fi
 
@@ -49,27 +49,39 @@ test_python() (
 test_python_binding() {
     local files
     mapfile -t files < <(test_files bindings-python/tests)
-    test_python "${files[@]:?no tests}" "$@"
+    test_python "${files[@]:?no tests}"
 }
 
-test_formats() { test_python tests/system/stored_data; }
-test_postgres() { test_python tests/system/postgres/test_*.py "$@"; }
-test_rings() { test_python tests/system/rings; }
-test_sidecar() { test_python tests/system/sidecar; }
-test_monitoring() { test_python tests/system/monitoring; }
+test_postgres() { test_python tests/system/postgres; }
 
-# test_node FOLDER…. The tests are copied: in Node an import is looked for upwards from the file that has it.
+# node_folders FOLDER DEFAULT_TIER: Node's marker is a subfolder with the name of a tier. Prints the folders of this run's tiers.
+node_folders() {
+    local tier folder
+    for tier in test ci long; do
+        folder=$1/$tier
+        if [ "$tier" = "$2" ]; then folder=$1; fi
+        if [[ -d $folder && ,$PONOS_TIER, =~ ,($tier|full), ]]; then echo "$folder"; fi
+    done
+}
+
+# The tests are copied: in Node an import is looked for upwards from the file that has it.
 test_node() (
-    local files
+    local folders files
     cd "$PONOS_INSTALLED/node" || return
     rm -rf tests
     cp -R "$PONOS_ROOT/bindings-node/tests" tests
-    mapfile -t files < <(test_files "$@")
+    mapfile -t folders < <(node_folders tests test)
+    mapfile -t files < <(test_files "${folders[@]:?no tests}")
     node --test --test-concurrency=2 --test-reporter=spec "${files[@]:?no tests}"
 )
 
 # The dashboard in Chromium, served by the installed npm package.
-test_browser() { node --test tests/system/dashboard/*.test.mjs; }
+test_dashboard() {
+    local folders files
+    mapfile -t folders < <(node_folders tests/system/dashboard long)
+    mapfile -t files < <(test_files "${folders[@]:?no tests}")
+    node --test --test-concurrency=1 --test-reporter=spec "${files[@]:?no tests}"
+}
 
 # Passes the output of `go test` on. After a timeout it repeats where tests and examples stood: the stacks of all goroutines are long.
 name_what_hangs() {
@@ -92,42 +104,38 @@ go_tests() (
     go test -count=1 -v -vet=off -timeout 20m "$@" "$name/..." | name_what_hangs
 )
 
-# The race detector takes memory itself, so the tests that measure memory run without it.
+# The tests of leaks have a run of their own.
 test_go() {
     local names
-    export PONOS_CI=1
     if [ -n "${PONOS_PRIMITIVE:-}" ]; then
         names=$(test_files bindings-go | xargs sed -n 's/^func \(Test[^(]*\)(.*/\1/p' | paste -s -d '|')
         go_tests -race -run "^($names)$"
-        return
+    else
+        go_tests -skip LeaveNoMemory
     fi
-    if [ "${PONOS_FULL:-}" = 1 ]; then go_tests -race "$@"; else go_tests -race -skip LeaveNoMemory "$@"; fi
-    # Go moves a test between threads, and glibc's arena for each of them keeps freed memory, which would count as a leak.
-    MALLOC_ARENA_MAX=1 go -C bindings-go test -count=1 -v -run LeaveNoMemory "$@" | name_what_hangs
 }
 
-# A stage that needs these programs compiles them itself if this has not run.
-compile_kotlin() { tools/packaging/kotlin.sh tests; }
+# The race detector takes memory itself, so the tests that measure memory run without it.
+test_go_races_and_leaks() {
+    go_tests -race -skip LeaveNoMemory
+    # Go moves a test between threads, and glibc's arena for each of them keeps freed memory, which would count as a leak.
+    MALLOC_ARENA_MAX=1 go_tests -run LeaveNoMemory
+}
 
 test_kotlin() {
     local compiled=$PONOS_INSTALLED/kotlin/tests
-    compile_kotlin
+    tools/test/programs.sh kotlin
     timeout 20m java "@$compiled/options" -Djava.util.logging.config.file=/dev/null org.junit.platform.console.ConsoleLauncher \
         execute --scan-class-path "$compiled/classes" --fail-if-no-tests --disable-banner --disable-ansi-colors \
-        ${PONOS_PRIMITIVE:+"--include-tag=$PONOS_PRIMITIVE"}
+        ${PONOS_PRIMITIVE:+"--include-tag=$PONOS_PRIMITIVE"} ${PONOS_KOTLIN_TEST:+"--include-methodname=.*$PONOS_KOTLIN_TEST.*"}
 }
 
-# These need the programs of the crate ponos-tests.
-test_cross() { target/debug/cross; }
-test_parity() { target/debug/parity; }
-test_readme() { target/debug/readme; }
-
 # One stage, because the demos share their folders. It needs the programs of examples/rust.
-# Those that kill processes need them to be still at work then, which depends on the machine's pace.
+# Those that kill processes need them to be still at work then, which depends on the machine's pace: they are for the full tier.
 test_demos() {
     export PONOS_BUILT=1 PONOS_PROFILE=dev
     tools/demo.sh --pool --lang all
-    if [ "${PONOS_FULL:-}" = 1 ]; then
+    if [ "$PONOS_TIER" = full ]; then
         tools/demo.sh --lang all
         rm -f target/demo/flights.db*
         tools/demo.sh --lang all --url sqlite://target/demo/flights.db
@@ -135,7 +143,5 @@ test_demos() {
         python3 tests/system/postgres/with_server.py tools/demo.sh --lang all --url
         python3 tests/system/postgres/with_server.py tools/demo.sh --pool --lang all --url
         tools/demo.sh --ring
-    else
-        echo "SKIPPED the demos that kill processes: bounds in real time, for PONOS_FULL=1"
     fi
 }

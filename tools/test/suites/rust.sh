@@ -1,8 +1,7 @@
 # shellcheck shell=bash
 # The stages of Rust's tests that take more than one command, for tools/test/stages.toml. To be sourced at the root.
 
-# rust_tests ARGUMENT…: nextest. It shows the output of tests that pass, because that is where they report a skip.
-rust_tests() { cargo nextest run --success-output=immediate "$@"; }
+rust_tests() { python3 -B tools/test/rust_tests.py "$@"; }
 
 # The tests that have PONOS_PRIMITIVE as a word in their path. The ring also has crates of its own.
 test_rust_primitive() {
@@ -10,7 +9,7 @@ test_rust_primitive() {
     if [ "$PONOS_PRIMITIVE" = ring ]; then
         filter+=" or package(ponos-ring*) or package(ponos-apps)"
     fi
-    rust_tests --run-ignored=all --filterset "$filter"
+    rust_tests --filterset "$filter"
 }
 
 # simulate_failovers ARGUMENT…: on each topology, with replicas that have every write and with replicas that do not.

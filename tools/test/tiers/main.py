@@ -1,8 +1,10 @@
 """Runs a tier of `tools/test/stages.toml`: python3 tools/test/tiers/main.py TIER
 
 ONLY=PATTERN   selects stages by a regular expression; those that they need run too, unless BUILT=1
-AFTER=TIER     leaves out the stages of a tier that has just passed
-STRICT=1       fails a stage that skips a test for a reason which the table does not expect
+PART=N         selects one part of a tier that has parts; PART=commit lets the commit choose it
+AFTER=TIER,…   does not build again what these tiers have just built
+STRICT=1       fails a stage that skips a test for a reason which its tier does not expect
+KEEP_GOING=1   goes on after a stage has failed
 """
 
 import argparse
@@ -55,60 +57,69 @@ def print_report(outcomes: list[Outcome], wall: float) -> None:
     print(f"{wall:7.0f} {processor:7.0f}  in all")
 
 
-def print_tests(outcome: Outcome, expected_skips: list[str]) -> None:
-    """Names a stage's tests that have failed, or could not run."""
+def unexpected_skips(outcome: Outcome, tier: table.Tier) -> list[str]:
+    """The tests of a stage that could not run, for a reason that the table does not give."""
     if outcome.log is None:
-        return
-    failed = logs.failed_tests(outcome.log) if outcome.failure else []
-    skipped = logs.unexpected_skips(outcome.log, expected_skips)
-    for line in failed[:MAX_NAMED_TESTS] + skipped[:MAX_NAMED_TESTS]:
+        return []
+    return logs.unexpected_skips(outcome.log, tier.expected_skips + outcome.stage.expected_skips)
+
+
+def print_tests(outcome: Outcome, tier: table.Tier) -> None:
+    """Names a stage's tests that have failed, or could not run."""
+    failed = logs.failed_tests(outcome.log) if outcome.failure and outcome.log else []
+    for line in failed[:MAX_NAMED_TESTS] + unexpected_skips(outcome, tier)[:MAX_NAMED_TESTS]:
         print(f"{outcome.stage.name}: {line[:MAX_LINE_CHARACTERS]}")
 
 
-def refuse_skips(outcome: Outcome, expected_skips: list[str]) -> Outcome:
-    """Fails a stage that has passed, if one of its tests could not run."""
-    if outcome.failure is None and outcome.log and logs.unexpected_skips(outcome.log, expected_skips):
-        return replace(outcome, failure="a test was skipped; STRICT=0 allows that")
-    return outcome
-
-
-def run(stages: table.Table, tier: str) -> bool:
-    """Runs a tier, and returns whether it has passed."""
-    # These are removed, because a stage may start this program again.
-    pattern = os.environ.pop("ONLY", "")
-    after = os.environ.pop("AFTER", "")
-    is_built = os.environ.pop("BUILT", "") == "1"
+def play(stages: list[table.Stage], lanes: dict[str, table.Lane], tier: table.Tier, folder: Path) -> bool:
+    """Runs stages until one fails, and reports on them, also if the run is stopped."""
     is_strict = os.environ.pop("STRICT", "") == "1"
-    selected = table.with_setup(stages.select(tier, pattern, is_built, after))
-    settings = stages.tiers[tier]
-    os.environ.update(settings.environment)
-    os.environ.pop("FORCE_COLOR", None)  # The output goes to files, and tests compare that of their children.
-    folder = LOGS / tier
-    folder.mkdir(parents=True, exist_ok=True)
-    print(f"{len(selected)} stages; their output is in {folder}", flush=True)
+    keeps_going = os.environ.pop("KEEP_GOING", "") == "1"
     began = time.monotonic()
-    outcomes: dict[str, Outcome] = {}
-    with contextlib.closing(scheduler.run(selected, stages.lanes, settings, PRELUDE, folder)) as ends:
-        for ended in ends:
-            outcome = refuse_skips(ended, stages.expected_skips) if is_strict else ended
-            outcomes[outcome.stage.name] = outcome
-            times = f"{outcome.wall:.0f} s, {outcome.processor:.0f} CPU s"
-            print(
-                f"[{len(outcomes)}/{len(selected)}] {outcome.stage.name} ({times}): {verdict(outcome)}",
-                flush=True,
-            )
-            if outcome.failure and outcome.stage.name == table.SETUP_STAGE:
-                break  # The user has to install something, and should not wait for the compiler to learn that.
-    print_report(
-        [outcomes[stage.name] for stage in selected if stage.name in outcomes], time.monotonic() - began
-    )
+    outcomes: list[Outcome] = []
+    try:
+        with contextlib.closing(scheduler.run(stages, lanes, tier, PRELUDE, folder)) as ends:
+            for outcome in ends:
+                if is_strict and outcome.failure is None and unexpected_skips(outcome, tier):
+                    outcome = replace(outcome, failure="a test was skipped; STRICT=0 allows that")
+                outcomes.append(outcome)
+                minutes, seconds = divmod(int(time.monotonic() - began), 60)
+                progress = f"{minutes:2}:{seconds:02} [{len(outcomes)}/{len(stages)}]"
+                times = f"{outcome.wall:.0f} s, {outcome.processor:.0f} CPU s"
+                print(f"{progress} {outcome.stage.name} ({times}): {verdict(outcome)}", flush=True)
+                if outcome.failure and not keeps_going:
+                    break
+    finally:
+        print_report(sorted(outcomes, key=lambda each: stages.index(each.stage)), time.monotonic() - began)
     # The tests come last, because a CI service may show only the end of the output.
-    for outcome in outcomes.values():
-        print_tests(outcome, stages.expected_skips)
-    passed = sum(outcome.failure is None for outcome in outcomes.values())
-    ran = sum(outcome.log is not None for outcome in outcomes.values())
-    print(f"{passed} passed, {ran - passed} failed, {len(selected) - ran} not run")
-    return passed == len(selected)
+    for outcome in outcomes:
+        print_tests(outcome, tier)
+    passed = sum(outcome.failure is None for outcome in outcomes)
+    ran = sum(outcome.log is not None for outcome in outcomes)
+    print(f"{passed} passed, {ran - passed} failed, {len(stages) - ran} not run")
+    return passed == len(stages)
+
+
+def run(stages: table.Table, name: str) -> bool:
+    """Runs a tier, and returns whether it has passed."""
+    tier = stages.tier(name)
+    # The variables are removed, because a stage may start this program again.
+    part = table.chosen_part(os.environ.pop("PART", ""), tier)
+    selected = stages.select(
+        name,
+        pattern=os.environ.pop("ONLY", ""),
+        is_built=os.environ.pop("BUILT", "") == "1",
+        after=os.environ.pop("AFTER", ""),
+        part=part,
+    )
+    selected = table.with_setup(selected)
+    os.environ.update(tier.environment)
+    os.environ.pop("FORCE_COLOR", None)  # The output goes to files, and tests compare that of their children.
+    folder = LOGS / name
+    folder.mkdir(parents=True, exist_ok=True)
+    title = f"{name}, part {part} of {tier.part_count}" if part else name
+    print(f"{title}: {len(selected)} stages; their output is in {folder}", flush=True)
+    return play(selected, stages.lanes, tier, folder)
 
 
 def main() -> None:

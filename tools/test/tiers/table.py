@@ -1,6 +1,7 @@
 """The table of stages in `stages.toml`, and the selection of a run's stages."""
 
 import re
+import subprocess
 import tomllib
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -25,6 +26,10 @@ class Tier:
     """The settings of a run."""
 
     environment: dict[str, str]
+    #: A skipped test fails a strict run, unless its reason contains one of these.
+    expected_skips: list[str] = field(default_factory=list)
+    #: Into how many parts its stages are divided, so that a run can play only one.
+    part_count: int = 0
     serial: bool = False
     hang_minutes: float = 30
 
@@ -39,6 +44,10 @@ class Stage:
     lane: str = "tests"
     needs: list[str] = field(default_factory=list)
     programs: list[str] = field(default_factory=list)
+    #: Skips that only this stage may have, besides those of the tier.
+    expected_skips: list[str] = field(default_factory=list)
+    #: From 1 on, in a tier that has parts.
+    part: int = 0
 
 
 @dataclass(frozen=True)
@@ -48,30 +57,38 @@ class Table:
     stages: list[Stage]
     lanes: dict[str, Lane]
     tiers: dict[str, Tier]
-    expected_skips: list[str]
 
-    def select(self, tier: str, pattern: str = "", is_built: bool = False, after: str = "") -> list[Stage]:
+    def select(
+        self, tier: str, pattern: str = "", is_built: bool = False, after: str = "", part: int = 0
+    ) -> list[Stage]:
         """The stages of a tier whose names match, with all that they need unless that is built.
 
-        `after` names a tier that has just passed. Its stages are left out.
+        `after` names tiers that have just passed, with commas between them. What they have built is not built again.
         """
-        wanted = self.matching(tier, pattern)
+        own = self.matching(tier, pattern, part)
+        needed: set[str] = set()
         for stage in reversed(self.stages):
-            if stage.name in wanted and not is_built:
-                wanted.update(stage.needs)
-        if after:
-            wanted -= {stage.name for stage in self.select(after)}
+            if stage.name in own | needed and not is_built:
+                needed.update(stage.needs)
+        for earlier in filter(None, after.split(",")):
+            needed -= {stage.name for stage in self.select(earlier)}
+        wanted = own | needed
         return [
             replace(stage, needs=[name for name in stage.needs if name in wanted])
             for stage in self.stages
             if stage.name in wanted
         ]
 
-    def matching(self, tier: str, pattern: str) -> set[str]:
-        """The names of a tier's stages that match a regular expression."""
-        if tier not in self.tiers:
-            raise TableError(f"there is no tier {tier!r}; choose one of {', '.join(self.tiers)}")
-        names = [stage.name for stage in self.stages if tier in stage.tiers]
+    def tier(self, name: str) -> Tier:
+        """The settings of a tier."""
+        if name not in self.tiers:
+            raise TableError(f"there is no tier {name!r}; choose one of {', '.join(self.tiers)}")
+        return self.tiers[name]
+
+    def matching(self, tier: str, pattern: str, part: int) -> set[str]:
+        """The names of the stages that match a regular expression, in one part of a tier, or with 0 in all."""
+        self.tier(tier)
+        names = [stage.name for stage in self.stages if tier in stage.tiers and part in (0, stage.part)]
         try:
             found = {name for name in names if re.search(pattern, name)}
         except re.error as error:
@@ -79,6 +96,18 @@ class Table:
         if not found:
             raise TableError("\n  ".join([f"ONLY={pattern} matches none of these stages:", *names]))
         return found
+
+
+def chosen_part(text: str, tier: Tier) -> int:
+    """The part that PART names: a number, or `commit` for the one that the hash of HEAD picks. 0 is the whole tier."""
+    if not text or not tier.part_count:
+        return 0
+    if text == "commit":
+        commit = subprocess.check_output(["git", "rev-parse", "HEAD"], text=True)
+        return int(commit, 16) % tier.part_count + 1
+    if not text.isdecimal() or not 1 <= int(text) <= tier.part_count:
+        raise TableError(f"PART is a number from 1 to {tier.part_count}, or `commit`, not {text!r}")
+    return int(text)
 
 
 def programs_of(stages: list[Stage]) -> list[str]:
@@ -117,7 +146,6 @@ def read(path: Path) -> Table:
         stages=stages,
         lanes={name: Lane(**row) for name, row in data["lanes"].items()},
         tiers={name: Tier(**row) for name, row in data["tiers"].items()},
-        expected_skips=data["expected_skips"],
     )
     earlier: set[str] = set()
     for stage in table.stages:
@@ -128,5 +156,11 @@ def read(path: Path) -> Table:
             raise TableError(
                 f"the stage {stage.name!r} names {sorted(unknown)}, which no line above it defines"
             )
+        for tier in stage.tiers:
+            count = table.tiers[tier].part_count
+            if count and not 1 <= stage.part <= count:
+                raise TableError(
+                    f"the stage {stage.name!r} needs a `part` from 1 to {count}, for the tier {tier}"
+                )
         earlier.add(stage.name)
     return table

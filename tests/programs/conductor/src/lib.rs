@@ -13,9 +13,4 @@ pub mod parity;
 pub mod play;
 pub mod report;
 pub mod scenario;
-
-/// Whether this run is part of `make test-full`.
-#[must_use]
-pub fn is_full() -> bool {
-    std::env::var("PONOS_FULL").is_ok_and(|value| value == "1")
-}
+pub mod tier;

@@ -75,10 +75,6 @@ pub async fn run(mut plays: Vec<Play>, report: &mut Report) {
     let room = Arc::new(Semaphore::new(AT_ONCE));
     let mut running = JoinSet::new();
     for play in plays {
-        if play.scenario.real_time && !crate::is_full() {
-            report.skip(&play.what, "a bound in real time, for PONOS_FULL=1");
-            continue;
-        }
         let permit = room.clone().acquire_owned().await;
         running.spawn(async move {
             let _permit = permit;

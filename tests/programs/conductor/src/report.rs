@@ -8,13 +8,12 @@ use std::time::Instant;
 pub struct Report {
     passed: usize,
     failed: Vec<String>,
-    skipped: usize,
     start: Instant,
 }
 
 impl Default for Report {
     fn default() -> Self {
-        Self { passed: 0, failed: Vec::new(), skipped: 0, start: Instant::now() }
+        Self { passed: 0, failed: Vec::new(), start: Instant::now() }
     }
 }
 
@@ -30,17 +29,11 @@ impl Report {
         }
     }
 
-    /// Says what is not run, and why.
-    pub fn skip(&mut self, what: &str, why: &str) {
-        println!("SKIPPED {what}: {why}");
-        self.skipped += 1;
-    }
-
     /// Prints the count; the exit code of the program.
     #[must_use]
     pub fn end(&self) -> std::process::ExitCode {
         println!("in {:.1} s", self.start.elapsed().as_secs_f64());
-        println!("{} passed, {} failed, {} skipped", self.passed, self.failed.len(), self.skipped);
+        println!("{} passed, {} failed", self.passed, self.failed.len());
         let good = self.failed.is_empty() && self.passed > 0;
         if good { std::process::ExitCode::SUCCESS } else { std::process::ExitCode::FAILURE }
     }

@@ -27,7 +27,7 @@ pub struct Scenario {
     /// The arguments of a redis-server of its own, for a story about the server; without it all share one.
     #[serde(default)]
     pub server: Option<Vec<String>>,
-    /// Whether a slow machine can fail it. Then it runs only with `PONOS_FULL=1`.
+    /// Whether a slow machine can fail it. Then it runs only in `make test-full`.
     #[serde(default)]
     pub real_time: bool,
     /// With four parts, it has to end at a refusal that has this text.

@@ -2,6 +2,7 @@
 
 import asyncio
 import inspect
+import os
 import time
 from collections.abc import Callable
 from typing import TypeVar
@@ -14,6 +15,17 @@ HANG_SECONDS = 300 if IS_FULL else 120
 T = TypeVar("T")
 #: What a test waits for. A function is called at the failure, so it can describe the last state.
 Description = str | Callable[[], str]
+
+#: The run reports these as skips.
+tests_with_unchecked_bounds: set[str] = set()
+
+
+def real_time_bound(taken_seconds: float, bound_seconds: float) -> None:
+    """Asserts the bound in `make test-full`. The other tiers detect only a hang, and report a skip."""
+    if not IS_FULL:
+        tests_with_unchecked_bounds.add(os.environ["PYTEST_CURRENT_TEST"].removesuffix(" (call)"))
+        bound_seconds = HANG_SECONDS
+    assert taken_seconds <= bound_seconds, f"it took {taken_seconds:.2f} s; the bound is {bound_seconds} s"
 
 
 def until(

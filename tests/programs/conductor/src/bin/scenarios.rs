@@ -1,8 +1,7 @@
-//! Runs the scenarios of tests/spec in each language: `scenarios [--quick|--rest|--parts|--engines] [language…] [file…]`.
+//! Runs the scenarios of tests/spec in each language: `scenarios [--parts|--engines] [language…] [file…]`.
 //!
 //! Rust plays on every engine. A binding sees no engine, so the other languages play each scenario once, on Redis if it makes
-//! sense there. With `PONOS_FULL=1` all play on every engine.
-//! `--quick` selects the plays of `make test`, and `--rest` all others.
+//! sense there. In `make test-full` all play on every engine. `PONOS_TIER` selects plays by [`tier_of`].
 //! `--parts` plays those of pools and streams with four parts, in memory and on a Cluster.
 //! `--engines` lets each language play on the four engines, for the packages of a platform that Rust's driver does not run on.
 
@@ -14,6 +13,7 @@ use ponos_tests::driver::{Language, Program};
 use ponos_tests::play::{self, Place, Play};
 use ponos_tests::report::Report;
 use ponos_tests::scenario::{self, File, Scenario};
+use ponos_tests::tier::Tier;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Engine {
@@ -25,32 +25,20 @@ enum Engine {
     Cluster,
 }
 
-/// The share of the plays that a run has.
-#[derive(Clone, Copy)]
-enum Share {
-    Quick,
-    Rest,
+/// Which plays a scenario makes.
+#[derive(Clone, Copy, PartialEq)]
+enum Mode {
+    Usual,
     Parts,
     Engines,
-    All,
 }
 
-impl Share {
+impl Mode {
     fn from_arguments(arguments: &[String]) -> Self {
         match arguments.first().map(String::as_str) {
-            Some("--quick") => Self::Quick,
-            Some("--rest") => Self::Rest,
             Some("--parts") => Self::Parts,
             Some("--engines") => Self::Engines,
-            _ => Self::All,
-        }
-    }
-
-    fn includes(self, is_quick: bool) -> bool {
-        match self {
-            Self::Quick => is_quick,
-            Self::Rest => !is_quick,
-            Self::All | Self::Parts | Self::Engines => true,
+            _ => Self::Usual,
         }
     }
 }
@@ -87,7 +75,7 @@ impl Servers {
 #[tokio::main]
 async fn main() -> ExitCode {
     let wanted: Vec<String> = std::env::args().skip(1).collect();
-    let share = Share::from_arguments(&wanted);
+    let mode = Mode::from_arguments(&wanted);
     let root = std::env::var("PONOS_ROOT").unwrap_or_else(|_| ".".to_owned());
     let root = std::fs::canonicalize(root).expect("PONOS_ROOT is a folder");
     let languages = Language::ALL.into_iter().filter(|language| {
@@ -102,14 +90,14 @@ async fn main() -> ExitCode {
     let servers = Servers::default();
     let mut report = Report::default();
     for language in languages {
-        if language != Language::Rust && matches!(share, Share::Quick) {
-            continue; // Its driver needs the installed package.
+        if language != Language::Rust && !Tier::Ci.is_selected() {
+            continue; // It has no play in this run, and its package may not be installed.
         }
         // A language that is not installed is a failure: silence would look like success.
         match Program::prepare(language, &root) {
             Err(why) => report.add(language.name(), Err(why)),
             Ok(program) => {
-                play::run(plays(&files, &program, &servers, share), &mut report).await;
+                play::run(plays(&files, &program, &servers, mode), &mut report).await;
                 program.end().await;
             }
         }
@@ -118,19 +106,16 @@ async fn main() -> ExitCode {
 }
 
 /// Each scenario on the engines of this language.
-fn plays(files: &[File], program: &Program, servers: &Servers, share: Share) -> Vec<Play> {
+fn plays(files: &[File], program: &Program, servers: &Servers, mode: Mode) -> Vec<Play> {
     let language = program.language;
     let mut plays = Vec::new();
     for file in files {
         for (number, scenario) in file.scenarios.iter().enumerate() {
-            let has_parts = matches!(share, Share::Parts);
+            let has_parts = mode == Mode::Parts;
             let played = if has_parts { with_parts(file, scenario) } else { Some(scenario.clone()) };
             let Some(scenario) = &played else { continue };
-            let mut engines = engines(language, file, scenario, share);
-            if has_parts && !ponos_tests::is_full() {
-                engines.retain(|engine| matches!(engine, Engine::Memory | Engine::Cluster));
-            }
-            engines.retain(|engine| share.includes(is_quick(language, scenario, *engine)));
+            let mut engines = engines(language, file, scenario, mode);
+            engines.retain(|engine| tier_of(language, scenario, *engine, mode).is_selected());
             for engine in engines {
                 let actors = actors(language, scenario, engine);
                 plays.push(Play {
@@ -152,11 +137,11 @@ fn with_parts(file: &File, scenario: &Scenario) -> Option<Scenario> {
 }
 
 fn plays_on_all_engines(language: Language) -> bool {
-    language == Language::Rust || ponos_tests::is_full()
+    language == Language::Rust || Tier::Full.is_selected()
 }
 
-fn engines(language: Language, file: &File, scenario: &Scenario, share: Share) -> Vec<Engine> {
-    let on_all = plays_on_all_engines(language) || matches!(share, Share::Engines);
+fn engines(language: Language, file: &File, scenario: &Scenario, mode: Mode) -> Vec<Engine> {
+    let on_all = plays_on_all_engines(language) || mode == Mode::Engines;
     let is_ring = file.name.starts_with("ring");
     let fits_memory = scenario.is_for("memory");
     let fits_redis = scenario.is_for("redis");
@@ -174,13 +159,27 @@ fn engines(language: Language, file: &File, scenario: &Scenario, share: Share) -
     choices.into_iter().filter_map(|(engine, is_chosen)| is_chosen.then_some(engine)).collect()
 }
 
-fn is_quick(language: Language, scenario: &Scenario, engine: Engine) -> bool {
-    let is_simple_engine = matches!(engine, Engine::Memory | Engine::Sqlite | Engine::Redis);
-    is_simple_engine && language == Language::Rust && !scenario.real_time && !scenario.disturbs_processes()
+fn tier_of(language: Language, scenario: &Scenario, engine: Engine, mode: Mode) -> Tier {
+    if scenario.real_time {
+        return Tier::Full;
+    }
+    if mode == Mode::Parts {
+        return match engine {
+            Engine::Memory => Tier::Ci,
+            Engine::Cluster => Tier::Long,
+            _ => Tier::Full,
+        };
+    }
+    let is_quick = language == Language::Rust && !scenario.disturbs_processes();
+    match engine {
+        Engine::Memory | Engine::Redis if is_quick => Tier::Test,
+        Engine::Sentinel | Engine::Cluster => Tier::Long,
+        _ => Tier::Ci,
+    }
 }
 
 fn actors(language: Language, scenario: &Scenario, engine: Engine) -> Vec<String> {
-    // Processes do not share memory. And what can be played in one process needs no second interpreter:
+    // Processes do not mode memory. And what can be played in one process needs no second interpreter:
     // `cross` has the languages apart.
     if engine == Engine::Memory || (!plays_on_all_engines(language) && scenario.is_for("memory")) {
         return vec!["a".to_owned()];

@@ -19,6 +19,7 @@ use serde_json::Value;
 use tokio::process::Child;
 use tokio::task::JoinHandle;
 
+use crate::tier::Tier;
 use forms::Forms;
 use session::{Outcome, PATIENCE, Session};
 
@@ -226,7 +227,7 @@ impl Driver {
         let connections = std::mem::take(&mut self.connections);
         match self.language {
             Language::Kotlin => self.reset().await.map(|()| true),
-            Language::Python | Language::Node if !crate::is_full() && self.asked.is_empty() => {
+            Language::Python | Language::Node if !Tier::Full.is_selected() && self.asked.is_empty() => {
                 let closed = tokio::time::timeout(WORTH_WAITING, self.close(&connections)).await;
                 closed.unwrap_or(Ok(false))
             }
@@ -245,7 +246,7 @@ impl Driver {
     }
 
     /// Lets it end by itself, as a program does at the end of its input. One that starts slowly is kept for the next scenario
-    /// instead; with `PONOS_FULL=1` only a JVM is.
+    /// instead; in `make test-full` only a JVM is.
     ///
     /// # Errors
     /// If it hangs or fails.
