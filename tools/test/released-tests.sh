@@ -10,15 +10,17 @@ language=${1:?name a language}
 root=$PWD
 installed=$root/target/installed
 released=$root/target/released/tests-$language
-export PONOS_ROOT=$released PONOS_INSTALLED=$installed PONOS_FULL='' PYTHONDONTWRITEBYTECODE=1
+export PONOS_ROOT=$released PONOS_INSTALLED=$installed PYTHONDONTWRITEBYTECODE=1
+# The old tests have the layout, marks and variables of their release. All that its `make ci` ran are run, at that size.
+export PONOS_CI=1 PONOS_FULL=''
 
 # The names of the outdated tests, as a regular expression. Without any, it matches only an empty name.
 outdated=$(sed -n "s/^$language: //p" tests/records/outdated.txt | paste -s -d '|')
 
 run_python() {
     cd "$installed/python"
-    bin/python -m pytest -p no:cacheprovider -ra --config-file /dev/null --rootdir "$released" "$released/bindings-python/tests" \
-        -k "${outdated:+not (${outdated//|/ or })}"
+    bin/python -m pytest -p no:cacheprovider -ra --config-file "$released/pytest.ini" "$released/bindings-python/tests" \
+        -m '' -k "${outdated:+not (${outdated//|/ or })}"
 }
 
 run_node() {
@@ -27,8 +29,8 @@ run_node() {
     cp -R "$installed"/node/{package.json,node_modules} "$released/bindings-node/tests" .
     ln -s "$root/bindings-node/node_modules" "$released/bindings-node"
     # Node 20 cannot leave out a test by its name, so a function that does nothing replaces `test`.
-    sed -i -E "s/^ *test(\(\"($outdated)\")/(() => {})\1/" tests/*.test.*js
-    node --test --test-concurrency=2 --test-reporter=spec tests/*.test.*js
+    sed -i -E "s/^ *test(\(\"($outdated)\")/(() => {})\1/" tests/{,ci/}*.test.*js
+    node --test --test-concurrency=2 --test-reporter=spec tests/{,ci/}*.test.*js
 }
 
 # Go's tests are a part of the package, so they replace those in a copy of the installed module.
@@ -59,10 +61,13 @@ run_rust() {
     sed -i -E 's/^((default-)?members) = .*/\1 = ["core"]/' Cargo.toml
     # A test of internals may not even compile.
     find core/tests -name '*.rs' -exec sed -i -E "s/^(async )?fn ($outdated)\(/#[cfg(any())] &/" {} +
-    CARGO_TARGET_DIR=$root/target/released/target cargo nextest run --package ponos --test integration
+    CARGO_TARGET_DIR=$root/target/released/target cargo nextest run --run-ignored=all --package ponos --test integration
 }
 
 rm -rf "$released"
 mkdir -p "$released"
 git archive "$commit" | tar --extract --directory "$released"
+# The old tests look for servers and packages below their own root.
+mkdir "$released/target"
+ln -s "$root"/target/{programs,packages} "$released/target"
 "run_$language"

@@ -8,8 +8,10 @@ import pytest
 from deployment import Deployment, Pod
 from ponos_testing.registries import certificate
 
+COMMITS = {"0.1.0": "2aa90445", "0.2.0": "65827566", "0.3.0": "0ab5575c", "0.4.0": "533c145e"}
 
-@pytest.mark.parametrize("commit", ["2aa90445", "65827566", "0ab5575c"], ids=["0.1.0", "0.2.0", "0.3.0"])
+
+@pytest.mark.parametrize("commit", COMMITS.values(), ids=list(COMMITS))
 def test_a_ring_of_an_earlier_release_is_upgraded_and_its_secret_and_certificates_are_rotated(
     tmp_path, commit
 ):
@@ -73,7 +75,7 @@ def test_peers_of_0_2_0_share_limits_and_topics_with_newer_ones():
         async with ponos.join_ring("ring://127.0.0.1:0/shop?partitions=16&timeout=30s") as ring:
             news, limiter = await ring.pubsub("news", codec=ponos.json), await ring.limiter("api", 10, 86_400)
             answers = aiter(await news.subscribe("answer"))
-            python = f"{os.environ['PONOS_RELEASED']}/65827566/bin/python"
+            python = f"{os.environ['PONOS_RELEASED']}/{COMMITS['0.2.0']}/bin/python"
             url = f"ring://127.0.0.1:0/shop?timeout=30s&peers={ring.address}"
             old = await asyncio.create_subprocess_exec(python, "-c", OLD_APPLICATIONS, url)
             try:

@@ -13,7 +13,7 @@ import pytest
 from ponos_testing.programs import find_program
 from ponos_testing.waiting import until
 from saved_postgres import empty_database
-from side_by_side import V0_2_0, V0_3_0, python_of
+from side_by_side import V0_2_0, V0_3_0, V0_4_0, python_of
 
 
 def is_merged(server):
@@ -29,7 +29,17 @@ def url_of(engine, redis, folder):
     return redis.url if engine == "redis" else f"sqlite:///{folder}/ponos.db"
 
 
-@pytest.mark.parametrize(("commit", "engine"), [(V0_2_0, "redis"), (V0_3_0, "sqlite"), (V0_3_0, "postgres")])
+@pytest.mark.parametrize(
+    ("commit", "engine"),
+    [
+        (V0_2_0, "redis"),
+        (V0_3_0, "sqlite"),
+        (V0_3_0, "postgres"),
+        (V0_4_0, "redis"),
+        (V0_4_0, "sqlite"),
+        (V0_4_0, "postgres"),
+    ],
+)
 def test_a_rolling_deploy_and_its_rollback_lose_and_double_nothing(commit, engine, tmp_path):
     def start(name, role):
         python = python_of(commit) if name.startswith("old") else sys.executable

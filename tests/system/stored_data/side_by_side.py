@@ -18,6 +18,7 @@ from ponos_testing.waiting import until
 
 V0_2_0 = "65827566"
 V0_3_0 = "0ab5575c"
+V0_4_0 = "533c145e"
 
 
 def python_of(commit):
@@ -30,7 +31,7 @@ def server():
         yield running
 
 
-@pytest.mark.parametrize("commit", ["2aa90445", V0_2_0, V0_3_0])
+@pytest.mark.parametrize("commit", ["2aa90445", V0_2_0, V0_3_0, V0_4_0])
 def test_an_earlier_release_shares_maps_and_streams(server, commit):
     commands = [
         [python_of(commit), fixture.HERE / "peer.py", server.url, "old"],
@@ -50,7 +51,7 @@ def test_an_earlier_release_shares_maps_and_streams(server, commit):
     assert old["consumed"] > 0 and new["consumed"] > 0
 
 
-@pytest.mark.parametrize("commit", [V0_2_0, V0_3_0])
+@pytest.mark.parametrize("commit", [V0_2_0, V0_3_0, V0_4_0])
 def test_an_earlier_release_shares_a_pool(server: fixture.Server, commit: str) -> None:
     """Tasks of one key alternate between the releases, and each waits for the result of the one before."""
     program = """if True:
@@ -114,12 +115,13 @@ MEMBER = """if True:
 """
 
 
+@pytest.mark.parametrize("commit", [V0_2_0, V0_4_0])
 @pytest.mark.parametrize(("victim", "heir"), [("old", "new"), ("new", "old")])
-def test_0_2_0_shares_a_group_and_a_pool_and_each_takes_over_from_the_other(
-    server: fixture.Server, victim: str, heir: str
+def test_an_earlier_release_shares_a_group_and_a_pool_and_each_takes_over_from_the_other(
+    server: fixture.Server, commit: str, victim: str, heir: str
 ) -> None:
     def start(name: str, role: str) -> subprocess.Popen[bytes]:
-        python = python_of(V0_2_0) if name == "old" else sys.executable
+        python = python_of(commit) if name == "old" else sys.executable
         process = stack.enter_context(subprocess.Popen([python, "-c", MEMBER, server.url, name, role]))
         stack.callback(process.kill)
         wait_for(lambda: name in seen)
@@ -338,10 +340,11 @@ PAYOUT = """if True:
 """
 
 
+@pytest.mark.parametrize("commit", [V0_3_0, V0_4_0])
 @pytest.mark.parametrize("engine", ["redis", "sqlite"])
-def test_a_durable_function_goes_back_and_forth_between_0_3_0_and_this_release(server, tmp_path, engine):
+def test_a_durable_function_goes_back_and_forth_between_releases(server, tmp_path, engine, commit):
     url = server.url if engine == "redis" else f"sqlite://{tmp_path}/app.db"
-    old, new = python_of(V0_3_0), sys.executable
+    old, new = python_of(commit), sys.executable
     paid = []
     with ponos.sync.open(url) as client:
         task = client.pool("p", codec=ponos.json).enqueue("payout", None)

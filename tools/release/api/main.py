@@ -17,6 +17,7 @@ import tomllib
 from pathlib import Path
 
 from command_api import Command
+from django_api import Django
 from features_api import Features
 from go_api import Go
 from kotlin_api import Kotlin
@@ -41,6 +42,7 @@ SURFACES: dict[str, type[Surface]] = {
     "tracing": Tracing,
     "kotlin": Kotlin,
     "command": Command,
+    "django": Django,
     "dashboard": Dashboard,
     "sidecar": Sidecar,
     "urls": Urls,

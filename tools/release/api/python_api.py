@@ -15,7 +15,7 @@ from mypy.modulefinder import BuildSource
 from mypy.options import Options
 from mypy.typevars import fill_typevars
 
-MODULES = ("ponos", "ponos.sync", "ponos.otel")
+MODULES = ("ponos", "ponos.sync", "ponos.otel", "ponos.django")
 
 #: Special methods that every object has, or that programs do not call themselves.
 UNCALLED = {
