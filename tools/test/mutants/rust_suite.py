@@ -1,0 +1,72 @@
+"""Rust's tests, for mutants of Rust and Lua. These change the tree itself, because a copy would need a whole build."""
+
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from commands import ROOT, NoAnswer, output_of, run
+from mutant import Mutant, Test
+from suite import HANG_SECONDS, Suite, Verdict
+
+SIMULATOR = "ponos-sim"
+NEXTEST_TESTS_FAILED = 100
+
+
+class RustSuite(Suite):
+    def can_change(self, file: str) -> bool:
+        return Path(file).suffix in (".rs", ".lua")
+
+    def in_ci(self, tests: set[Test]) -> set[Test]:
+        command = [sys.executable, "tools/test/rust_tests.py", "--list", "test,ci"]
+        lines = output_of(command).splitlines() + output_of([*command, "--simulator"]).splitlines()
+        listed = [line.partition(" ") for line in lines]
+        return {
+            test
+            for test in tests
+            if any(program == test.program and test.name in name for program, _, name in listed)
+        }
+
+    @contextmanager
+    def prepared(self, mutant: Mutant | None) -> Iterator[None]:
+        if mutant is None:
+            yield
+            return
+        path = ROOT / mutant.file
+        original = path.read_text()
+        try:
+            path.write_text(mutant.changed_text(ROOT))
+            generate_scripts()
+            yield
+        finally:
+            path.write_text(original)
+            generate_scripts()
+
+    def run_test(self, test: Test) -> Verdict:
+        command = nextest_command(test.program)
+        output_of([*command, "--no-run"])  # the build is no part of the time limit
+        selection = ["--run-ignored=all", "--filterset", f"binary_id(={test.program})", test.name]
+        code, output = run([*command, "--fail-fast", *selection], limit_seconds=HANG_SECONDS)
+        verdicts = {0: Verdict.PASSED, NEXTEST_TESTS_FAILED: Verdict.FAILED, None: Verdict.HUNG}
+        if code not in verdicts:
+            raise NoAnswer(f"{test} did not run:\n{output}")
+        return verdicts[code]
+
+
+def nextest_command(program: str) -> list[str]:
+    """The command that builds least for a test program."""
+    package, _, target = program.partition("::")
+    if package == SIMULATOR:
+        # Each change needs a build, and an optimised one takes longer than it saves.
+        command = ["env", "PONOS_SIM_PROFILE=dev", "tools/test/sim.sh", "test"]
+        return [*command, "--test", target] if target else [*command, "--lib"]
+    if target:
+        # With the default members, the dependencies have the features of `make test`, and are built already.
+        return ["cargo", "nextest", "run", "--test", target]
+    # Without a package, each change would rebuild the unit tests of all crates above it.
+    return ["cargo", "nextest", "run", "--package", package, "--lib"]
+
+
+def generate_scripts() -> None:
+    """A change of a Lua source, or of a constant that it names, counts only once it is in the scripts."""
+    output_of(["cargo", "run", "--quiet", "--package", "ponos-luagen"])
