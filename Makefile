@@ -40,7 +40,7 @@ develop: toolchains ## build the libraries and put them in place, for plain pyte
 	@tools/packaging/develop.sh
 
 setup: toolchains ## install all programs of make ci ahead of time; each tier also installs its own
-	@tools/setup/programs.sh $$($(TIER) ci --programs)
+	@tools/setup/programs.sh $$($(TIER) formats test ci long --programs)
 
 demo: ## run the departures demo, consumers killed on the way: [LANG=rust|python|node|go|all] [URL=sqlite://flights.db|postgres://…|redis://…] [ARGS=--dashboard|…]
 	@tools/demo.sh $(DEMO) $(ARGS)
@@ -58,20 +58,18 @@ test: ## set up and test Rust, Python and Node, on memory, SQLite and Redis: [ON
 	@tools/setup/programs.sh toolchains
 	@$(TIER) test
 
-ci: toolchains ## formats, test, then lints, types, released APIs, the simulator, Postgres, Go, Kotlin and the system suites: [ONLY=…] [BUILT=1]
+ci: toolchains ## formats, test, then lints, types, released APIs, the simulator, Postgres, Go, Kotlin and the system suites: [ONLY=…] [BUILT=1] [PART=… of ci-long]
 	@$(if $(ONLY),,$(TIER) formats)
-	@$(if $(ONLY),,$(MAKE) --no-print-directory test)
-	@$(if $(ONLY),,AFTER=test) $(TIER) ci
+	@$(TIER) ci $(if $(PART),long)
 
-ci-long: toolchains ## the slow tests, which CI need not run each time: [PART=1|2|3|4|commit] [ONLY=…] [BUILT=1]
+ci-long: toolchains ## the slow tests, which CI need not run each time: [PART=1…5|commit] [ONLY=…] [BUILT=1]
 	@$(TIER) long
 
 test-map test-stream test-pool test-ring: toolchains ## the tests of one primitive, in all languages
 	@PONOS_PRIMITIVE=$(@:test-%=%) $(TIER) primitive
 
 test-full: toolchains ## before a release: ci and ci-long, then optimised packages, installs, other releases and servers, all seeds
-	@$(if $(ONLY),,$(MAKE) --no-print-directory ci)
-	@$(if $(ONLY),,AFTER=ci $(MAKE) --no-print-directory ci-long)
+	@$(if $(ONLY),,$(MAKE) --no-print-directory ci PART=all)
 	@$(TIER) full
 
 verify: toolchains ## check format, lints, docs, types, released APIs, tree rules and licences; changes nothing
@@ -110,8 +108,9 @@ soak: ## run the long randomised tests: [ARGS=…]
 	@cargo run --release -p ponos-soak --bin soak_ring -- $(ARGS)
 	@PONOS_QUIET=1 PONOS_TASKS=1000000 cargo test --release -p ponos --test integration soon::many:: -- --include-ignored --nocapture --test-threads 1
 
-mutants: ## try small wrong changes that a test has to notice; leaves the tree as it was: [ARGS=part of a name]
-	@tools/setup/programs.sh nextest redis postgres
+mutants: ## try small wrong changes that a test has to notice; leaves the tree as it was: [ARGS=part of a name|--sample=20]; Kotlin's need make package first
+	@tools/setup/programs.sh nextest redis postgres ip frameworks postgres-drivers
+	@tools/packaging/develop.sh
 	@python3 tools/test/mutants/main.py $(if $(ARGS),'$(ARGS)')
 
 package: toolchains ## build the packages, and install them under target/; or only build them: [TARGET=linux-x64|linux-arm64|linux-x64-musl|macos-arm64|windows-x64]

@@ -49,6 +49,18 @@ def pytest_collection_modifyitems(config, items):
     items[:] = selected
 
 
+def pytest_sessionfinish(session, exitstatus):
+    """Each tier runs every suite, also one whose tests are all in other tiers."""
+    reporter = session.config.pluginmanager.get_plugin("terminalreporter")
+    is_only_by_tier = tiers.SELECTED and not session.config.option.keyword
+    if (
+        exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED
+        and is_only_by_tier
+        and reporter.stats.get("deselected")
+    ):
+        session.exitstatus = pytest.ExitCode.OK
+
+
 def pytest_terminal_summary(terminalreporter):
     for test in sorted(tests_with_unchecked_bounds):
         terminalreporter.write_line(f"SKIPPED {test}: its bound in real time is for make test-full")

@@ -88,6 +88,7 @@ func TestClosingWhileOthersWork(t *testing.T) {
 }
 
 func TestClientsLeaveNothing(t *testing.T) {
+	inLongTier(t)
 	ok(open(t).Map(t.Context(), "m"))
 	needsProc(t)
 	descriptors := func() int { return len(ok(os.ReadDir("/proc/self/fd"))) }

@@ -164,6 +164,7 @@ func TestEventsOfATypedMapAreDecoded(t *testing.T) {
 }
 
 func TestTheCacheHasALimit(t *testing.T) {
+	inLongTier(t)
 	decoded := 0
 	m := ok(MapOf(t.Context(), open(t), "m", counting{&decoded}))
 	for i := range mostDecoded + 10 {

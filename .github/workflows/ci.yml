@@ -44,7 +44,7 @@ jobs:
           tools/packaging/package.sh python,node,go
           tools/packaging/install.sh python,node,go
           cargo build --package ponos-tests --bins
-          PONOS_TIER=test target/debug/scenarios
+          PONOS_TIER="test" target/debug/scenarios
 
   windows-packages:
     runs-on: ubuntu-24.04

@@ -12,7 +12,7 @@ from ponos_testing.paths import ROOT
 ORDER = [sys.executable, ROOT / "examples/python/order.py"]
 
 
-@pytest.mark.tier("ci")
+@pytest.mark.tier("long")
 def test_airports_are_counted_exactly_though_workers_are_killed(server: str) -> None:
     program = ROOT / "examples/python/airports.py"
     ran = subprocess.run(

@@ -10,7 +10,7 @@ import ponos
 import pytest
 from ponos_testing.tiers import IS_FULL
 
-pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("procfs")]
+pytestmark = [pytest.mark.tier("long"), pytest.mark.usefixtures("procfs")]
 
 #: Outside `make test-full`, counts and slack are both divided by this: the bytes that a call may leave stay the same.
 DIVISOR = 1 if IS_FULL else 5

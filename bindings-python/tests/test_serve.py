@@ -352,7 +352,7 @@ print("over")
 """
 
 
-@pytest.mark.tier("ci")
+@pytest.mark.tier("long")
 @pytest.mark.parametrize("how", ["exit", "returns", "closes"])
 def test_a_process_ends_while_handlers_run(python, how, is_full):
     for _ in range(17 if is_full else 4):

@@ -64,7 +64,7 @@ async fn stays_flat(url: &str, times: usize) -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it measures leaks"]
+#[ignore = "make ci-long: it measures leaks"]
 async fn ten_thousand_clients_in_memory_leave_nothing() -> Result<()> {
     if skipped_without_proc() || ran_in_own_process() {
         return Ok(());
@@ -73,7 +73,7 @@ async fn ten_thousand_clients_in_memory_leave_nothing() -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it measures leaks"]
+#[ignore = "make ci-long: it measures leaks"]
 async fn a_thousand_clients_of_a_server_leave_nothing() -> Result<()> {
     if skipped_without_proc() || ran_in_own_process() {
         return Ok(());
@@ -181,7 +181,7 @@ async fn attempts_to_connect_that_are_given_up_leave_nothing() -> Result<()> {
 
 /// The upper figures of docs/benchmarks.md, at the size where a map takes the most for each entry.
 #[tokio::test]
-#[ignore = "make ci: it measures leaks"]
+#[ignore = "make ci-long: it measures leaks"]
 async fn an_entry_takes_no_more_memory_than_documented() -> Result<()> {
     const KEYS: usize = 50_000;
     const KEY_AND_VALUE: usize = 28;

@@ -169,6 +169,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "make ci-long: it is slow"]
     fn a_run_that_spins_is_told_to_end_when_it_has_had_its_processor_time() {
         let sample = watched(0, |pulse| {
             while !pulse.beat(0, Waker::noop()) {}

@@ -91,6 +91,7 @@ fn a_thousand_of_the_default_seeds_have_five_to_nine_peers() {
 
 /// These seeds have members without a common relay, peers without relays, and proposers without a majority.
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn partial_splits_settle() {
     for seed in [1, 5, 6, 10, 19, 21] {
         let report = run(&Case::with_partial_splits(seed, TEN_MINUTES), Story::default());

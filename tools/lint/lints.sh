@@ -50,7 +50,7 @@ shell_scripts() {
 typed_tools() {
     local folder
     for folder in $(find tools -mindepth 2 -name '*.py' -printf '%h\n' | sort -u); do
-        MYPYPATH=tests/support/python .venv/bin/mypy --strict "$folder"
+        MYPYPATH=tests/support/python .venv/bin/mypy --strict "$folder"/*.py
     done
 }
 

@@ -31,18 +31,20 @@ install_node() {
 # A module in an empty folder, with a module cache of its own so that nothing of an earlier build is seen.
 # Whoever runs Go in it sets GOENV to the file written here.
 install_go() {
-    local proxies name cache
+    local proxies name cache flags='-mod=mod -modcacherw'
     proxies="file://$packages/goproxy,$(go env GOPROXY)"
     name=$(awk '$1 == "module" { print $2 }' bindings-go/go.mod)
     # Go remembers the files of a module by its path, also over a new installation: each build has its own.
     cache=$installed/go/modcache-$(find "$packages/goproxy" -name '*.zip' -exec git hash-object {} + | sort | git hash-object --stdin | cut -c1-12)
+    # Beside an unoptimised library, the Go code is not optimised either, and compiles in less than half the time.
+    if [ "${PONOS_PROFILE:-}" = dev ]; then flags+=" '-gcflags=$name/...=-N -l -dwarf=false'"; fi
     mkdir "$installed/go"
     cd "$installed/go"
     cat >goenv <<END
 GOPROXY=$proxies
 GONOSUMDB=$name
 GOMODCACHE=$cache
-GOFLAGS=-mod=mod -modcacherw
+GOFLAGS=$flags
 GOTOOLCHAIN=local
 END
     unset GOPROXY GONOSUMDB GOMODCACHE GOFLAGS GOTOOLCHAIN

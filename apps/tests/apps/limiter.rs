@@ -34,7 +34,7 @@ async fn allowed(limiter: &Limiter, keys: impl Iterator<Item = usize>) -> usize 
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn used_up_keys_stay_refused_through_a_join_a_leave_and_a_kill() -> Result<()> {
     let mut peers = ring(3).await;
     let limiter = open(&peers[0], "l", Limit::new(1, DAY), |_| {});

@@ -37,7 +37,7 @@ async fn next(subscription: &Subscription) -> Result<u64, Option<u64>> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn no_message_is_missed_right_after_subscribing_in_ten_thousand_tries() -> Result<()> {
     let peers = ring(2).await;
     let (here, there) = (open(&peers[0]).await, open(&peers[1]).await);

@@ -44,7 +44,7 @@ async fn is_readable(server: &RedisServer, finding: &str, cause: &str, repair: &
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn after_a_failed_save() -> Result<()> {
     let disk = Folder::new("disk");
     let server = RedisServer::with(&["--dir", &disk.path(""), "--save", "3600 1"]);
@@ -59,7 +59,7 @@ async fn after_a_failed_save() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn below_min_replicas_to_write() -> Result<()> {
     let server = RedisServer::start();
     fill(&server.url()).await?;

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::support::{column, run};
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_ring_shows_whom_it_waits_for_and_goes_on_when_that_member_is_declared_lost() -> Result<()> {
     let first = Ring::join("ring://127.0.0.1:0/shop?lost_after=3s").await?;
     first.store("users")?.set("ann", "admin").await?;

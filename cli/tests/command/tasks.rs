@@ -34,7 +34,7 @@ async fn a_task_is_found_by_state_kind_tenant_key_id_error_payload_and_time() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_large_pool_is_read_page_by_page_and_the_cursor_is_the_only_state() {
     let (site, pool) = mails().await;
     for _ in 0..5 {

@@ -151,7 +151,7 @@ async fn work_goes_on_with_any_parts_on_redis() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn an_export_of_a_cluster_names_a_part_that_is_down() -> Result<()> {
     let mut cluster = Cluster::start(0, STEADY);
     work_goes_on_with_any_parts("cluster", &cluster.url()).await?;

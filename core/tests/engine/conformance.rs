@@ -53,7 +53,7 @@ async fn the_redis_engine_conforms() -> ponos::Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn it_conforms_behind_sentinels_with_confirmed_writes() -> ponos::Result<()> {
     let sentinels = Sentinels::start(STEADY);
     conforms(&format!("{}?confirm=replica", sentinels.url())).await

@@ -77,7 +77,7 @@ async fn each_caller_gets_its_own_answer() -> Result<()> {
 
 /// A batch leaves on the thread that reads an answer, and the next one on the caller's.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn writes_that_one_thread_begins_without_waiting_keep_their_order() -> Result<()> {
     let server = RedisServer::start();
     let (_client, map) = map(&server.url(), |wait| wait()).await?;
@@ -180,7 +180,7 @@ async fn faults_end_the_call_of_who_reads_soon() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_lone_caller_of_a_ring_gets_its_own_answers_also_after_a_peer_has_left() -> Result<()> {
     let first = Ring::join("ring://127.0.0.1:0/far").await?;
     let url = format!("ring://127.0.0.1:0/far?timeout=60s&peers={}", first.address());

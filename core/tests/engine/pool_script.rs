@@ -131,7 +131,7 @@ fn the_fast_path_of_the_script_replies_and_stores_as_the_machine_does() {
 }
 
 fn seeds() -> Range<u64> {
-    setting("PONOS_SCRIPT_SEED", 0)..setting("PONOS_SCRIPT_SEEDS", 50)
+    setting("PONOS_SCRIPT_SEED", 0)..setting("PONOS_SCRIPT_SEEDS", 10)
 }
 
 /// Returns how many adds, syncs and writes of log lines of a seed took the fast path, on average.

@@ -89,7 +89,7 @@ impl Drop for Flag {
 /// Subscriptions die again and again while eight writers write: every replica ends equal to the server, every
 /// watcher sees each change once and in order.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn killed_subscriptions_lose_nothing() -> Result<()> {
     const WRITES: u64 = 50_000;
     let server = RedisServer::start();

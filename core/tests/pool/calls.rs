@@ -44,7 +44,7 @@ async fn a_task_runs_and_gives_its_result_to_whoever_waits_anywhere() {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn many_tasks_run_once_each_on_several_workers() {
     everywhere(async |url| {
         let (runs, mut clients, mut workers) = (Arc::new(AtomicU64::new(0)), Vec::new(), Vec::new());
@@ -77,7 +77,7 @@ async fn many_tasks_run_once_each_on_several_workers() {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn each_task_finds_a_worker_that_has_a_handler_for_it() {
     everywhere(async |url| {
         let (mail, video) = (Ponos::open(&url).await?, Ponos::open(&url).await?);

@@ -43,7 +43,7 @@ fn count(done: &Arc<AtomicUsize>) -> Handlers {
 const TASKS: usize = 64 * 50;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_task_costs_a_few_commands_and_little_memory() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&patient(&server.url())).await?;

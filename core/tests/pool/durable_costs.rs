@@ -44,7 +44,7 @@ async fn parent(job: Job) -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 #[allow(clippy::disallowed_methods, reason = "children have to end one by one")]
 async fn ten_times_the_steps_children_or_calls_cost_at_most_fifteen_times_the_traffic() -> Result<(), Error> {
     let server = RedisServer::start();

@@ -224,7 +224,7 @@ async fn the_handlers_of_tasks_that_are_claimed_together_are_called_in_order() -
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn results_that_are_too_old_are_deleted_faster_than_a_page_each_second() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("p").await?;

@@ -78,7 +78,7 @@ async fn recover(port: u16, step: usize, fault: Fault) -> Result<bool> {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_recovery_that_is_cut_or_dies_at_any_step_loses_nothing() -> Result<()> {
     let server = RedisServer::start();
     let mut faults = 0;

@@ -218,7 +218,7 @@ async fn consume(shop: Shop) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make ci: it kills a process"]
+#[ignore = "make ci-long: it kills a process"]
 async fn nothing_counts_that_a_stopped_worker_writes_for_what_it_had() -> Result<()> {
     let server = RedisServer::start();
     let line = Proxy::start(server.port()).await;

@@ -26,7 +26,7 @@ async fn are_one(peers: &[&Ring]) {
 
 /// The others look for it ever more seldom, and after half a minute it is no member any more.
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_first_peer_without_a_list_finds_its_ring_again() {
     const KEYS: usize = 200;
     let [first, second, third] = addresses();
@@ -87,7 +87,7 @@ async fn peers_that_all_have_new_addresses_find_each_other_when_discovery_knows_
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn two_rings_that_began_apart_become_one_and_lose_nothing() {
     let [first, second, third, fourth] = addresses();
     let (told, mut options) = (Told::default(), JoinOptions::default());

@@ -118,7 +118,7 @@ async fn nothing_acknowledged_is_lost_when_the_peer_that_took_it_dies() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn peers_that_come_and_leave_under_load_lose_nothing_even_with_one_copy() {
     let (mut all, peers) = ring(2, "&copies=1&partitions=32").await;
     let (end, ends) = tokio::sync::watch::channel(false);
@@ -186,7 +186,7 @@ async fn a_peer_leaves_although_it_always_has_calls_in_flight() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn all_peers_may_leave_at_the_same_time() {
     for (keys, pause) in [(0, 0), (100, 0), (100, 700)] {
         let (_, peers) = ring(4, "").await;

@@ -107,7 +107,7 @@ async fn count(store: Store, end: Instant) -> (i64, i64) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it kills a process"]
+#[ignore = "make ci-long: it kills a process"]
 async fn a_counter_is_exact_while_a_peer_is_killed() {
     let all: [String; 4] = addresses();
     let victim = Victim::start("ring::changes::victim_peer", &url(&all[3], &all, SHORT));

@@ -143,7 +143,7 @@ async fn expired_values_make_room_for_new_ones() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_secret_is_changed_in_two_rolling_restarts_and_the_keys_stay() -> Result<()> {
     let all: [String; 2] = addresses();
     let mut peers = join_all(&all, &all, "&secret=old").await;

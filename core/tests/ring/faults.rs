@@ -146,7 +146,7 @@ async fn all_calls_succeed_soon_when_one_of_three_is_killed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it kills a process"]
+#[ignore = "make ci-long: it kills a process"]
 async fn two_peers_may_die_one_after_the_other_with_two_copies() {
     const KEYS: usize = 500;
     let all: [String; 3] = addresses();
@@ -168,7 +168,7 @@ async fn two_peers_may_die_one_after_the_other_with_two_copies() {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn status_and_log_name_a_dead_peer_that_had_the_only_copies_until_it_is_declared_lost() {
     let (all, log): ([String; 3], _) = (addresses(), Log::capture());
     let peers = join_all(&all, &all, "&copies=1").await;
@@ -215,7 +215,7 @@ async fn a_peer_that_was_stopped_reads_nothing_old() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it has a bound in real time"]
+#[ignore = "make ci-long: it has a bound in real time"]
 async fn a_ring_that_was_split_soon_heals_by_itself_and_deleted_keys_stay_deleted() {
     let Some(line) = Line::new() else {
         report_skip("it needs root, to make a network");

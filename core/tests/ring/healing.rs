@@ -26,7 +26,7 @@ async fn reported_loss(ring: &Ring) -> Result<Vec<usize>> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn with_lost_silent_two_of_three_are_replaced_under_new_addresses() -> Result<()> {
     const SILENT: &str = "&lost=silent&lost_after=5s";
     let (old, new): ([String; 3], [String; 2]) = (addresses(), addresses());
@@ -57,7 +57,7 @@ async fn with_one_copy_the_keys_of_a_dead_peer_are_reported_and_take_writes_agai
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_peer_that_cannot_be_reached_is_not_admitted_and_is_told_why() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "").await;
@@ -72,7 +72,7 @@ async fn a_peer_that_cannot_be_reached_is_not_admitted_and_is_told_why() -> Resu
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn no_ring_begins_while_a_listed_process_does_not_answer() {
     let all: [String; 3] = addresses();
     // The system accepts connections for a process that is stopped.
@@ -138,7 +138,7 @@ async fn a_client_makes_all_calls_and_moves_nothing() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_client_declares_members_lost_and_outlives_its_ring() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "").await;

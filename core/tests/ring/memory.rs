@@ -22,7 +22,7 @@ async fn keys(peers: &[Ring]) -> Result<usize> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn stores_keep_their_own_number_of_copies_through_a_leave() -> Result<()> {
     let all: [String; 4] = addresses();
     let peers = join_all(&all, &all, "").await;
@@ -42,7 +42,7 @@ async fn stores_keep_their_own_number_of_copies_through_a_leave() -> Result<()> 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_store_with_one_copy_does_not_make_the_ring_wait_for_a_dead_peer() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "&lost_after=5s").await;
@@ -71,7 +71,7 @@ async fn the_level_of_a_store_holds_for_listing_and_counting() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_cache_evicts_its_oldest_writes_and_refuses_none() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "&max_memory=2MB&evict=oldest").await;
@@ -88,7 +88,7 @@ async fn a_cache_evicts_its_oldest_writes_and_refuses_none() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn deletes_of_absent_keys_and_expired_siblings_take_no_room() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "").await;

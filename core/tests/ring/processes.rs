@@ -354,7 +354,7 @@ async fn a_peer_is_replaced_by_a_newer_one_with_its_id() {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it kills a process"]
+#[ignore = "make ci-long: it kills a process"]
 async fn a_peer_with_too_many_calls_in_flight_refuses_more() {
     let (ring, one, other) = three([""; 3]).await;
     drop((one, other));

@@ -66,7 +66,7 @@ async fn a_read_with_the_version_of_a_write_sees_it_on_a_peer_that_lacks_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it has a bound in real time"]
+#[ignore = "make ci-long: it has a bound in real time"]
 async fn large_values_soon_move_over_a_slow_line_once_and_hold_up_no_heartbeat() {
     const VALUES: usize = 48;
     let first = Ring::join(FIRST).await.unwrap();

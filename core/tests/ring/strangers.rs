@@ -40,7 +40,7 @@ async fn hung_up_on(mut stream: TcpStream) -> Instant {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it kills a process"]
+#[ignore = "make ci-long: it kills a process"]
 async fn a_thousand_connections_that_never_read_are_closed_and_take_little_memory() -> Result<()> {
     if skipped_without_proc() {
         return Ok(());

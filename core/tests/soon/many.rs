@@ -81,7 +81,7 @@ async fn victim_runs_them_for_ever() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make ci: it has a bound in real time"]
+#[ignore = "make ci-long: it has a bound in real time"]
 async fn very_many_tasks_all_run_though_their_worker_dies() -> Result<()> {
     let tasks = tasks();
     let server = Watched::start();
@@ -147,7 +147,7 @@ async fn start_worker(url: &str, first: &Task) -> Result<(Duration, usize)> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make ci: it has a bound in real time"]
+#[ignore = "make ci-long: it has a bound in real time"]
 async fn a_new_worker_starts_at_once_and_holds_nothing_of_what_waits_or_has_ended() -> Result<()> {
     if skipped_without_proc() {
         return Ok(());

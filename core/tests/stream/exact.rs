@@ -129,7 +129,7 @@ async fn totals_are_exact_when_consumers_on_memory_are_given_up() -> Result<()> 
 
 /// A lone consumer hands out what it is still asking for: whoever joins at that moment may be faster.
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn totals_are_exact_when_others_join_and_leave_while_events_come() -> Result<()> {
     let server = RedisServer::start();
     let url = server.url();

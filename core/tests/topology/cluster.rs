@@ -115,7 +115,7 @@ async fn writes_wait_for_a_move_in_their_order_and_subscribers_follow_without_a_
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci-long: it runs several servers"]
 async fn the_channels_of_many_slots_are_subscribed_to_again_and_given_up() -> Result<()> {
     let cluster = Cluster::start(0, STEADY);
     let (client, mut maps) = (Ponos::open(&cluster.url()).await?, Vec::<Map>::new());

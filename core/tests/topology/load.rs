@@ -293,13 +293,13 @@ async fn failovers_of_sentinels_end_soon_and_lose_no_confirmed_write() -> Result
 }
 
 #[tokio::test]
-#[ignore = "make ci: it has a bound in real time"]
+#[ignore = "make ci-long: it has a bound in real time"]
 async fn failovers_of_sentinels_end_soon_and_report_their_losses() -> Result<()> {
     behind_sentinels("none").await
 }
 
 #[tokio::test]
-#[ignore = "make ci: it has a bound in real time"]
+#[ignore = "make ci-long: it has a bound in real time"]
 async fn failovers_in_a_cluster_end_soon_and_lose_no_confirmed_write() -> Result<()> {
     in_a_cluster("replica").await
 }

@@ -35,7 +35,7 @@ fn replace_in_scripts(words: &mut Words, old: &str, new: &str) {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci-long: it runs several servers"]
 async fn no_command_has_4000_arguments_and_no_script_needs_the_time() -> Result<()> {
     static MOST: AtomicUsize = AtomicUsize::new(0);
     let (_node, url) = behind_proxy(|words| {

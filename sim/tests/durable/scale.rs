@@ -39,6 +39,7 @@ async fn until_counted(pool: &Pool, kind: &str, counts: (usize, usize)) {
 }
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn ten_thousand_parents_end_with_a_concurrency_of_one() {
     stage(0, 1, &[], async |_| {
         let pool = Ponos::open("memory://parents").await.unwrap().pool("p").await.unwrap();

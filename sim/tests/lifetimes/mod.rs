@@ -95,6 +95,7 @@ async fn consume_one(sink: &Sink) -> Result<(u64, u64)> {
 }
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn all_engines_answer_random_calls_alike_while_things_expire() {
     let timing = Timing { interval: seconds(6), lives: [21, 99].map(seconds) };
     let seeds = std::env::var("PONOS_DIFFERENTIAL_SEEDS").ok().and_then(|seeds| seeds.parse().ok());

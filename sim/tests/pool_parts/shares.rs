@@ -140,6 +140,7 @@ fn retries_in_one_part_fill_the_queue_for_all() {
 }
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn sixteen_parts_need_few_more_script_calls_than_one() {
     // Tasks that take time end one by one, and the ends of two parts cannot share a call.
     for (task_ms, tasks, most_percent) in [(0, 100, 160), (40, 25, 200)] {

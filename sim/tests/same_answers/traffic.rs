@@ -24,6 +24,7 @@ const SEQUENCE: usize = 500;
 const TIME: (&str, &str) = ("redis.call('TIME')", "redis.call('LRANGE', 'clock', 0, 1)");
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn what_clients_ask_has_the_same_answers() {
     let seed = seed();
     println!("PONOS_SEED={seed}");

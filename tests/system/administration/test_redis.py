@@ -7,6 +7,8 @@ from ponos_testing.programs import find_program
 from ponos_testing.redis import running_redis
 from ponos_testing.waiting import until
 
+pytestmark = pytest.mark.tier("ci")
+
 
 def test_a_client_is_not_live_and_all_name_the_cause(caplog):
     with running_redis() as server, ponos.sync.open(server.patient_url) as client:

@@ -33,13 +33,15 @@ from ponos_testing.postgres import Postgres
 from ponos_testing.redis import running_redis
 from ponos_testing.workers import PATIENT
 
+pytestmark = pytest.mark.tier("ci")
+
 
 def listed(variable: str) -> list[str]:
     return os.environ.get(variable, "").replace(",", " ").split()
 
 
 SEED = int(os.environ.get("PONOS_ORACLE_SEED", "1"))
-PROGRAMS = int(os.environ.get("PONOS_ORACLE_PROGRAMS", "80"))
+PROGRAMS = int(os.environ.get("PONOS_ORACLE_PROGRAMS", "20"))
 DISTURBANCES = os.environ.get("PONOS_ORACLE_DISTURBANCES", "3")
 CHOSEN_PAIRS = list(itertools.product(["python", "node"], listed("PONOS_ORACLE_ENGINES")))
 

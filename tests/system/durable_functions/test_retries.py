@@ -7,6 +7,8 @@ import pytest
 from ponos_testing.waiting import until_async
 from shop import in_shop, until_state
 
+pytestmark = pytest.mark.tier("ci")
+
 WORKFLOW_COUNT = 200
 
 
@@ -40,6 +42,7 @@ def assert_each_once(shop, orders):
     assert {len(tokens) for tokens in shop.tokens.values()} == {1}
 
 
+@pytest.mark.tier("long")
 @in_shop
 async def test_one_retry_ends_an_outage_under_many_workflows(shop, engine):
     shop.down = {"print"}

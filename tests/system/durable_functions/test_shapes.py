@@ -22,6 +22,8 @@ from ponos_testing.processes import starter
 from ponos_testing.waiting import HANG_SECONDS, until
 from ponos_testing.workers import PATIENT, worker_command
 
+pytestmark = pytest.mark.tier("ci")
+
 #: The result and the effects of each kind that pauses.
 REPLAYED = {
     "caught": ("wallet", ["card", "wallet"]),

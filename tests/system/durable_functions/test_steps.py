@@ -14,6 +14,8 @@ from ponos_testing.redis import running_redis
 from ponos_testing.waiting import HANG_SECONDS
 from ponos_testing.workers import LANGUAGES, PATIENT, ready, worker_command
 
+pytestmark = pytest.mark.tier("ci")
+
 DEFAULTS = {
     "name": "pay",
     "retries": None,

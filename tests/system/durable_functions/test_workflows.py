@@ -8,6 +8,8 @@ import pytest
 from ponos_testing.waiting import until_async
 from shop import in_shop, until_state
 
+pytestmark = pytest.mark.tier("ci")
+
 COMPENSATES = {"order": {"compensates": True}}
 
 

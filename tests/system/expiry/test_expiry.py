@@ -10,6 +10,8 @@ import pytest
 from ponos_testing.tiers import IS_FULL
 from ponos_testing.waiting import until, until_async
 
+pytestmark = pytest.mark.tier("ci")
+
 STREAMS_AT_ONCE = 50
 STREAMS_PER_ROUND = 1_000 if IS_FULL else 200
 ROUND_COUNT = 10 if IS_FULL else 1
@@ -32,6 +34,7 @@ async def visit(client, number):
         await stream.release()
 
 
+@pytest.mark.tier("long")
 def test_streams_that_have_expired_leave_nothing(engine, caplog):
     async def main():
         async with ponos.open(engine.url) as client:

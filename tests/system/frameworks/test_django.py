@@ -25,6 +25,8 @@ from ponos.django.framework import TaskResultDoesNotExist, signals, task_backend
 from ponos_testing.paths import ROOT
 from ponos_testing.waiting import HANG_SECONDS, until
 
+pytestmark = pytest.mark.tier("ci")
+
 
 @pytest.fixture(scope="module")
 def project(redis, tmp_path_factory):

@@ -6,6 +6,8 @@ import pytest
 from ponos_testing.pages import blocks
 from ponos_testing.paths import ROOT
 
+pytestmark = pytest.mark.tier("ci")
+
 
 def test_the_guide_shows_the_manifest_of_the_example():
     manifest = (ROOT / "examples/kubernetes/worker.yaml").read_text()

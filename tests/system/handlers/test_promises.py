@@ -220,9 +220,9 @@ TABLE = [
 def cells() -> Iterator[object]:
     for promise in TABLE:
         for cell in promise.cells():
-            if IS_FULL or cell in promise.diagonal.split():
-                host, sort = cell.split(":")
-                yield pytest.param(promise, host, sort, id=f"{promise.play.__name__}-{cell}")
+            host, sort = cell.split(":")
+            tier = pytest.mark.tier("ci" if cell in promise.diagonal.split() else "full")
+            yield pytest.param(promise, host, sort, id=f"{promise.play.__name__}-{cell}", marks=tier)
 
 
 @pytest.mark.parametrize(("promise", "host", "sort"), list(cells()))

@@ -17,6 +17,8 @@ from ponos_testing.processes import Process, starter
 from ponos_testing.redis import running_redis
 from ponos_testing.waiting import HANG_SECONDS, until_async
 
+pytestmark = pytest.mark.tier("ci")
+
 #: Starts the holder, and returns when it has frozen.
 StartHolder = Callable[[], Process]
 

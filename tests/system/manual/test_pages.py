@@ -8,6 +8,8 @@ import ponos.sync
 import pytest
 from ponos_testing.paths import ROOT
 
+pytestmark = pytest.mark.tier("ci")
+
 SOURCES = ["core/src", "core/crates", "bindings-core/src", "bindings-node/ts", "tools/packaging"]
 SUFFIXES = {".rs", ".lua", ".sql", ".ts", ".py"}
 # The text of the operating system.

@@ -15,6 +15,8 @@ from ponos_testing.postgres import Postgres
 from ponos_testing.programs import search_path
 from ponos_testing.waiting import until_passes
 
+pytestmark = pytest.mark.tier("full")
+
 PORTS = ["6379", "8000", "7667"]
 PATIENCE = 600
 # Here the reader leaves SQLite.

@@ -16,6 +16,8 @@ from ponos_testing.prometheus import ALERTS, Prometheus
 from ponos_testing.server import Server
 from ponos_testing.web import request
 
+pytestmark = pytest.mark.tier("ci")
+
 GRAFANA = ROOT / "examples/monitoring/grafana.json"
 MANUAL = (ROOT / "docs/monitoring.md").read_text()
 ODD_KIND = 'a "kind"} \\ ü'
@@ -64,6 +66,7 @@ def test_promtool_accepts_the_alerts_and_the_manual_has_each():
     )
 
 
+@pytest.mark.tier("long")
 def test_an_incident_raises_alerts_and_the_commands_of_the_manual_cure_it(prometheus, redis, tmp_path):
     prometheus.until("sum(up) == 4")
     for port in prometheus.ports.values():

@@ -8,6 +8,8 @@ from go_api import Go
 from listing import ROOT, output
 from python_docs import Package
 
+pytestmark = pytest.mark.tier("ci")
+
 PYTHON = ROOT / "bindings-python/python"
 
 

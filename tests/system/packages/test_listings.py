@@ -5,6 +5,8 @@ from kotlin_api import Declaration
 from listing import ROOT
 from main import SURFACES
 
+pytestmark = pytest.mark.tier("ci")
+
 
 @pytest.mark.parametrize(
     ("surface", "present", "absent"),

@@ -10,6 +10,8 @@ from zipfile import ZipFile
 
 import pytest
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).parents[3]
 MB = 1_000_000
 

@@ -9,6 +9,8 @@ from listing import ROOT, lines_of
 from ponos_testing.postgres import Postgres
 from sql_api import Sql
 
+pytestmark = pytest.mark.tier("ci")
+
 RELEASED = (ROOT / "tests/records/api/0.3.0/sql.txt").read_text()
 ONCE_ARGUMENTS = "task_id text, name text DEFAULT '', keep interval DEFAULT '30 days'"
 COUNTS_COLUMNS = "scope, pool, kind, state, tasks"

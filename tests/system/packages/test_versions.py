@@ -6,6 +6,8 @@ import pytest
 from listing import ROOT, version
 from main import SURFACES
 
+pytestmark = pytest.mark.tier("ci")
+
 NUMBER = r"(\d+\.\d+\.\d+)"
 GO_MODULE = rf"ponos-go\S* v{NUMBER}"
 UNLISTED_SURFACES = {"0.2.0": {"django", "features", "sql"}, "0.3.0": {"django"}}

@@ -9,6 +9,8 @@ import pytest
 from ponos_testing.programs import find_program
 from ponos_testing.redis import running_redis
 
+pytestmark = pytest.mark.tier("ci")
+
 
 def test_a_merge_orders_the_events_of_all_parts(engine):
     async def merged():

@@ -10,6 +10,8 @@ from ponos_testing.postgres import PgBouncer
 from ponos_testing.tiers import IS_FULL
 from ponos_testing.waiting import real_time_bound, until
 
+pytestmark = pytest.mark.tier("ci")
+
 WAYS = [
     (signal.SIGKILL, False),
     (signal.SIGSTOP, True),

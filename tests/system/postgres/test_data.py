@@ -8,6 +8,8 @@ import pytest
 from ponos_testing.tiers import IS_FULL
 from ponos_testing.waiting import HANG_SECONDS
 
+pytestmark = pytest.mark.tier("ci")
+
 #: Short enough for the name of a role.
 HOSTILE = r"""');DROP TABLE canary;--";DROP TABLE canary;--$$ $1 %s \ {a,}"""
 

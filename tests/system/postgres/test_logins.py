@@ -10,7 +10,7 @@ from ponos_testing.postgres import Service
 from ponos_testing.processes import ponos_command
 from ponos_testing.waiting import HANG_SECONDS, until
 
-pytestmark = pytest.mark.usefixtures("home")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("home")]
 
 
 @pytest.fixture

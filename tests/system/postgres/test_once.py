@@ -6,6 +6,8 @@ import pytest
 from observed import finding
 from ponos_testing.waiting import HANG_SECONDS
 
+pytestmark = pytest.mark.tier("ci")
+
 TOKEN = "1-0123456789abcdef"
 
 

@@ -8,6 +8,8 @@ import pytest
 from observed import finding, metric
 from ponos_testing.waiting import HANG_SECONDS, until
 
+pytestmark = pytest.mark.tier("ci")
+
 ECHO = {"echo": lambda job: job.payload}
 
 

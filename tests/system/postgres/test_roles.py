@@ -10,6 +10,8 @@ from observed import finding, metric
 from ponos_testing.processes import ponos_command
 from ponos_testing.waiting import HANG_SECONDS, until
 
+pytestmark = pytest.mark.tier("ci")
+
 REQUESTS = [
     "SELECT ponos.enqueue('jobs', 'echo', 'x')",
     "SELECT ponos.publish('events', 'topic', 'x', codec => 'bytes')",

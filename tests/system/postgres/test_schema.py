@@ -9,6 +9,8 @@ import pytest
 from ponos_testing.processes import ponos_command
 from ponos_testing.waiting import HANG_SECONDS, until
 
+pytestmark = pytest.mark.tier("ci")
+
 
 def assert_works(url):
     with ponos.sync.open(url) as client, client.pool("jobs").work({"echo": lambda job: job.payload}):

@@ -13,7 +13,7 @@ from database import Database
 from ponos_testing.postgres import Postgres, own_folder
 from ponos_testing.waiting import until
 
-pytestmark = pytest.mark.usefixtures("home")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("home")]
 
 MODES = ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"]
 ACCESS = """hostssl all only_tls 127.0.0.1/32 trust

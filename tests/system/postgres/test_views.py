@@ -9,6 +9,8 @@ import pytest
 from ponos_testing.paths import ROOT
 from ponos_testing.waiting import HANG_SECONDS, until
 
+pytestmark = pytest.mark.tier("ci")
+
 STATES = ["queued", "delayed", "running", "waiting", "retrying", "parked", "done", "dead", "cancelled"]
 NAMES = ["plain", "ü'\"\\%.:;~ 😀", "~" * 200]
 

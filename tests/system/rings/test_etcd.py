@@ -10,18 +10,22 @@ from ponos_testing.ports import free_port
 from ponos_testing.processes import run
 from ponos_testing.registries import Etcd
 
+pytestmark = pytest.mark.tier("ci")
+
 PLANS = [
     pytest.param(PATIENT, id="patient"),
     pytest.param(REAL_TIME, id="real_time", marks=pytest.mark.tier("full")),
 ]
 
 
+@pytest.mark.tier("long")
 @pytest.mark.parametrize("plan", PLANS)
 def test_a_ring_lives_through_deployments(tmp_path, plan: Plan):
     with Etcd(tmp_path) as etcd:
         asyncio.run(live_through_deployments(etcd, plan))
 
 
+@pytest.mark.tier("long")
 @pytest.mark.parametrize("plan", PLANS)
 def test_peers_register_again_when_the_registry_returns_empty(tmp_path, plan: Plan):
     with Etcd(tmp_path) as etcd:
@@ -34,6 +38,7 @@ def turn_on_users(etcd):
     etcd.flags.append("--user=root:a&b")
 
 
+@pytest.mark.tier("long")
 def test_a_login_works_before_and_after_authentication_is_turned_on(tmp_path):
     async def main(etcd):
         url = f"ring://127.0.0.1:0/shop?{etcd.query}&registry_user=root"

@@ -9,6 +9,8 @@ import pytest
 from ponos_testing.waiting import until
 from sidecars import Sidecar, start_ring
 
+pytestmark = pytest.mark.tier("ci")
+
 
 def test_pipelined_commands_keep_their_order_for_each_key(sidecar):
     commands, expected = [], []

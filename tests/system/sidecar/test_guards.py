@@ -7,6 +7,8 @@ from ponos_testing.waiting import until
 from sidecars import ALONE, Sidecar, serve
 from wire import Connection, encode
 
+pytestmark = pytest.mark.tier("ci")
+
 
 def last_words(connection, sent):
     connection.socket.sendall(sent)

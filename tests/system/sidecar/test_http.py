@@ -6,6 +6,8 @@ import pytest
 from ponos_testing.waiting import until
 from sidecars import start_ring
 
+pytestmark = pytest.mark.tier("ci")
+
 
 def event(stream):
     fields = {}

@@ -4,9 +4,12 @@ import json
 import subprocess
 import sys
 
+import pytest
 from ponos_testing.waiting import until
 from sidecars import ALONE, COMMAND, Sidecar, start_ring
 from test_http import event
+
+pytestmark = pytest.mark.tier("ci")
 
 
 def metric(sidecar, name):

@@ -61,7 +61,7 @@ def test_the_log_stays_bounded_while_reads_of_another_program_overlap(start, fil
 
 
 # The size of a payload, how many are in a batch, and the number of batches.
-BACKLOGS = [(50_000, 10, 80), pytest.param(100, 500, 400, marks=pytest.mark.tier("full"))]
+BACKLOGS = [(50_000, 10, 80), pytest.param((100, 500, 400), marks=pytest.mark.tier("full"))]
 
 
 @pytest.mark.skipif(not Path("/proc/self/status").exists(), reason="it reads /proc")

@@ -9,6 +9,8 @@ from launch import program
 from ponos_testing.processes import ponos_command
 from ponos_testing.waiting import until
 
+pytestmark = pytest.mark.tier("ci")
+
 
 def counts_in(file):
     with ponos.sync.open(url_of(file, "create=false")) as client:

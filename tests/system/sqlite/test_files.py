@@ -12,6 +12,8 @@ from disk import assert_sound, sql, url_of
 from ponos_testing.processes import ponos_command
 from ponos_testing.waiting import until
 
+pytestmark = pytest.mark.tier("ci")
+
 PAGE = 4096
 
 

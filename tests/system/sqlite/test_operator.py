@@ -9,6 +9,8 @@ from disk import url_of
 from ponos_testing.processes import ponos_command
 from ponos_testing.waiting import HANG_SECONDS
 
+pytestmark = pytest.mark.tier("ci")
+
 
 @pytest.fixture
 def client(url):

@@ -11,6 +11,8 @@ from disk import url_of
 from launch import program
 from ponos_testing.waiting import HANG_SECONDS, until
 
+pytestmark = pytest.mark.tier("ci")
+
 LEASE = 2.0
 
 

@@ -10,6 +10,8 @@ import sys
 import fixture
 import pytest
 
+pytestmark = pytest.mark.tier("ci")
+
 ANY = "*"
 
 # What a pool has at some moments only, by the last letter of its key: idle workers, their signals, and the notes from their reports.

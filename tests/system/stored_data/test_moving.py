@@ -9,6 +9,8 @@ import pytest
 import saved_postgres
 import sources
 
+pytestmark = pytest.mark.tier("ci")
+
 
 @pytest.fixture(params=["sqlite", "postgres"])
 def empty(request, tmp_path):

@@ -2,7 +2,10 @@
 
 import fixture
 import ponos.sync
+import pytest
 import saved_postgres
+
+pytestmark = pytest.mark.tier("ci")
 
 ROUTINES = """
     SELECT proname, proowner::regrole, md5(pg_get_functiondef(oid)), ARRAY(SELECT unnest(proacl)::text ORDER BY 1) FROM pg_proc

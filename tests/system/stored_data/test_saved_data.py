@@ -12,6 +12,8 @@ import ponos.sync
 import pytest
 import sources
 
+pytestmark = pytest.mark.tier("ci")
+
 
 def on_saved_data(*formats, since="0.2.0"):
     """Runs a story on the saved data of these formats and of each release from `since` on, by each of the ways in `sources.py`.

@@ -2,6 +2,7 @@
 
 import os
 import subprocess
+import tomllib
 from pathlib import Path
 
 import table
@@ -23,12 +24,12 @@ def refusal_of_setup(name, **variables):
 
 
 def test_redis_is_the_only_server_of_make_test_and_make_check():
-    assert set(table.programs_of(STAGES.select("test"))) == {"redis", "pytest", "typescript"}
-    assert set(table.programs_of(STAGES.select("check"))) == {"redis", "linters"}
+    assert set(table.programs_of(STAGES.select(["test"]))) == {"redis", "pytest", "typescript"}
+    assert set(table.programs_of(STAGES.select(["check"]))) == {"redis", "linters"}
 
 
 def test_each_stage_runs_in_some_tier():
-    selected = {stage.name for tier in STAGES.tiers for stage in STAGES.select(tier)}
+    selected = {stage.name for tier in STAGES.tiers for stage in STAGES.select([tier])}
     assert selected == {stage.name for stage in STAGES.stages}
 
 
@@ -46,3 +47,24 @@ def test_the_setup_says_how_to_replace_an_old_redis(tmp_path):
     server.write_text("#!/bin/sh\necho Redis server v=6.0.16 sha=0\n")
     server.chmod(0o755)
     assert "found: 6.0.16. Install Redis 7" in refusal_of_setup("redis", PONOS_REDIS_SERVER=str(server))
+
+
+def test_no_tier_expects_a_skip_of_its_own_tests():
+    for tier, reason in [("ci", "for make ci"), ("long", "for make ci-long"), ("full", "for make test-full")]:
+        assert not [text for text in STAGES.tiers[tier].expected_skips if text in f"SKIPPED a test: {reason}"]
+
+
+def test_no_profile_turns_off_the_debug_assertions_of_our_own_crates():
+    profiles = tomllib.loads((ROOT / "Cargo.toml").read_text())["profile"]
+    for name in ("dev", "sim"):
+        assert profiles[name].get("debug-assertions", name == "dev")
+        packages = profiles[name]["package"]
+        assert [each for each in packages if packages[each].get("debug-assertions") is False] == ["*"]
+
+
+def test_each_system_suite_runs_in_every_tier_that_a_marker_can_name():
+    # The first two are only for `make test-full`, and the last is this one.
+    suites = {folder.name for folder in (ROOT / "tests/system").iterdir()} - {"runtimes", "windows", "tiers"}
+    for tier in ("ci", "long", "full"):
+        names = {stage.name for stage in STAGES.select([tier])}
+        assert {f"suite: {suite.replace('_', ' ')}" for suite in suites} <= names

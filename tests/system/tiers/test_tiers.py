@@ -11,10 +11,11 @@ import table
 
 HEAD = """
 tiers.test = { environment = { COLOUR = "green" }, hang_minutes = 5, expected_skips = ["for another tier"] }
+tiers.ci = { environment = { COLOUR = "red" }, begins_with = "test" }
 tiers.long = { environment = {}, part_count = 2 }
 tiers.full = { environment = {}, serial = true, hang_minutes = 5 }
 tiers.impatient = { environment = {}, hang_minutes = 0.005 }
-lanes = { tests = { width = 2 }, serial = { width = 1 } }
+lanes = { tests = { width = 2 }, serial = { width = 1 }, make = { width = 1 } }
 [stages]
 """
 
@@ -23,7 +24,7 @@ lanes = { tests = { width = 2 }, serial = { width = 1 } }
 def in_an_empty_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(main, "PRELUDE", "")
-    for name in ("BUILT", "KEEP_GOING", "PART"):
+    for name in ("BUILT", "KEEP_GOING", "PART", "STRICT"):
         monkeypatch.delenv(name, raising=False)
 
 
@@ -35,7 +36,7 @@ def stage(name, command, tiers=("test", "full"), **settings):
 def passes(*stages, tier="test"):
     path = Path("stages.toml")
     path.write_text(HEAD + "".join(stages))
-    return main.run(table.read(path), tier)
+    return main.run(table.read(path), *tier.split())
 
 
 def test_stages_run_side_by_side_in_the_environment_of_their_tier():
@@ -84,18 +85,29 @@ def test_a_stage_that_hangs_is_ended(capsys):
     assert "it hangs" in capsys.readouterr().out
 
 
-def test_a_tier_repeats_no_build_of_the_one_before(monkeypatch):
-    stages = [
+def test_a_tier_that_begins_with_another_calls_make_and_repeats_none_of_its_builds(capsys):
+    # The recipe ends only when a stage has run beside it.
+    Path("Makefile").write_text(
+        "test:\n\t@mkdir built; echo quick tests pass; until [ -f beside ]; do sleep 0.01; done\n"
+    )
+    assert passes(
+        stage("build", "false", tiers=[]),
+        stage("quick", "false", tiers=["test"], needs=["build"]),
+        stage("slow", "test -d built", tiers=["ci"], needs=["build"]),
+        stage("independent", "touch beside", tiers=["ci"]),
+        tier="ci",
+    )
+    assert "quick tests pass" in capsys.readouterr().out
+
+
+def test_two_tiers_share_a_build_and_each_runs_a_suite_in_its_own_environment(monkeypatch):
+    monkeypatch.setenv("ONLY", "suite")
+    assert passes(
         stage("build", "mkdir built", tiers=[]),
-        stage("quick", "mkdir built/quick", tiers=["test"], needs=["build"]),
-        stage("slow", "mkdir built/slow", tiers=["full"], needs=["build"]),
-        stage("suite", "echo run >>runs"),
-    ]
-    assert passes(*stages)
-    monkeypatch.setenv("AFTER", "test")
-    assert passes(*stages, tier="full")
-    assert Path("built/slow").exists()
-    assert Path("runs").read_text().split() == ["run", "run"], "each tier has its own tests in a suite"
+        stage("suite", "touch built/$COLOUR", tiers=["test", "ci"], needs=["build"]),
+        tier="ci test",
+    )
+    assert sorted(file.name for file in Path("built").iterdir()) == ["green", "red"]
 
 
 PARTS = [stage(f"suite {part}", f"touch {part}", tiers=["long"], part=part) for part in (1, 2)]

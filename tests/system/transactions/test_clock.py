@@ -11,6 +11,8 @@ import pytest
 from ponos_testing.waiting import HANG_SECONDS, until
 from shop import Shop
 
+pytestmark = pytest.mark.tier("ci")
+
 Job = ponos.sync.Job[Any]
 MINUTE = timedelta(minutes=1)
 HOUR = timedelta(hours=1)

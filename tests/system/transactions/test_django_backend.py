@@ -16,7 +16,7 @@ from ponos_testing.processes import running
 from ponos_testing.waiting import HANG_SECONDS, until
 from shop import Shop
 
-pytestmark = pytest.mark.usefixtures("django_db")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("django_db")]
 
 
 class Undo(Exception):

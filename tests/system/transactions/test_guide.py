@@ -17,6 +17,8 @@ from ponos_testing.pages import block
 from ponos_testing.waiting import HANG_SECONDS, until
 from shop import Shop
 
+pytestmark = pytest.mark.tier("ci")
+
 
 @pytest.fixture
 def load(shop: Shop, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[[str], Any]]:

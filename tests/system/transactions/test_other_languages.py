@@ -14,6 +14,8 @@ from ponos_testing.paths import ROOT
 from ponos_testing.waiting import HANG_SECONDS
 from shop import Shop
 
+pytestmark = pytest.mark.tier("ci")
+
 HERE = Path(__file__).parent
 INSTALLED = ROOT / "target/installed"
 Command = list[str | Path]

@@ -15,6 +15,8 @@ from sqlalchemy import NullPool, create_engine
 from sqlalchemy.ext.asyncio import create_async_engine
 from sqlalchemy.orm import scoped_session, sessionmaker
 
+pytestmark = pytest.mark.tier("ci")
+
 
 def add(x: int, y: int) -> int:
     return x + y

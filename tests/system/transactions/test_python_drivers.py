@@ -21,6 +21,8 @@ from sqlalchemy import NullPool, create_engine, text
 from sqlalchemy.ext.asyncio import AsyncSession, create_async_engine
 from sqlalchemy.orm import Session
 
+pytestmark = pytest.mark.tier("ci")
+
 DAY = date.fromisoformat(story.DAY)
 
 

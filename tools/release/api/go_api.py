@@ -11,7 +11,15 @@ class Go(Surface):
     def __init__(self, tree: Path) -> None:
         super().__init__(tree)
         self.program = self.scratch / "api"
-        output("go", "build", "-buildvcs=false", "-o", self.program, cwd=ROOT / "tools/release/api/go", GOWORK="off")
+        output(
+            "go",
+            "build",
+            "-buildvcs=false",
+            "-o",
+            self.program,
+            cwd=ROOT / "tools/release/api/go",
+            GOWORK="off",
+        )
 
     def listing(self) -> str:
         return output(self.program, "list", self.tree / "bindings-go")

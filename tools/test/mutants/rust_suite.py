@@ -43,28 +43,30 @@ class RustSuite(Suite):
             generate_scripts()
 
     def run_test(self, test: Test) -> Verdict:
-        command = nextest_command(test.program)
-        output_of([*command, "--no-run"])  # the build is no part of the time limit
-        selection = ["--run-ignored=all", "--filterset", f"binary_id(={test.program})", test.name]
-        code, output = run([*command, "--fail-fast", *selection], limit_seconds=HANG_SECONDS)
+        # Only the tests of CI count, so that a mutant shows what CI notices.
+        command = ["env", "PONOS_TIER=test,ci", *runner_command(test.program)]
+        output_of([*command, "--list", "test,ci"])  # the build is no part of the time limit
+        selection = f"binary_id(={test.program}) & test(~{test.name})"
+        code, output = run([*command, "--fail-fast", "--filterset", selection], limit_seconds=HANG_SECONDS)
         verdicts = {0: Verdict.PASSED, NEXTEST_TESTS_FAILED: Verdict.FAILED, None: Verdict.HUNG}
         if code not in verdicts:
             raise NoAnswer(f"{test} did not run:\n{output}")
         return verdicts[code]
 
 
-def nextest_command(program: str) -> list[str]:
-    """The command that builds least for a test program."""
+def runner_command(program: str) -> list[str]:
+    """The arguments of `env` that build least for a test program."""
     package, _, target = program.partition("::")
+    runner = [sys.executable, "tools/test/rust_tests.py"]
+    build = f"--build=--test {target}" if target else "--build=--lib"
     if package == SIMULATOR:
         # Each change needs a build, and an optimised one takes longer than it saves.
-        command = ["env", "PONOS_SIM_PROFILE=dev", "tools/test/sim.sh", "test"]
-        return [*command, "--test", target] if target else [*command, "--lib"]
+        return ["PONOS_SIM_PROFILE=dev", *runner, "--simulator", build]
     if target:
         # With the default members, the dependencies have the features of `make test`, and are built already.
-        return ["cargo", "nextest", "run", "--test", target]
+        return [*runner, build]
     # Without a package, each change would rebuild the unit tests of all crates above it.
-    return ["cargo", "nextest", "run", "--package", package, "--lib"]
+    return [*runner, f"{build} --package {package}"]
 
 
 def generate_scripts() -> None:

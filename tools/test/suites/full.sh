@@ -35,7 +35,7 @@ on_newest_postgres() {
     from_conda "$PONOS_SERVERS/postgres" postgres postgresql
     export PONOS_POSTGRES_BIN=$PONOS_SERVERS/postgres/bin
     "$PONOS_POSTGRES_BIN/postgres" --version
-    PONOS_TIER='' test_postgres
+    PONOS_TIER='' test_python tests/system/postgres
     test_python tests/system/stored_data
 }
 
@@ -68,7 +68,7 @@ free_seeds() {
     export PROPTEST_RNG_SEED=$PONOS_SEED
     echo "PONOS_SEED=$PONOS_SEED"
     rust_tests --filterset 'kind(lib) or test(/^(decoders|engine::scripts)::/)'
-    tools/test/sim.sh test same_answers::
+    tools/test/sim.sh test --run-ignored=all same_answers::
     PROPTEST_CASES=20000 rust_tests --build=--lib --profile long --filterset 'test(sidecar::)'
     PONOS_PIPELINES=3000 test_python tests/system/sidecar/test_against_redis.py
 }

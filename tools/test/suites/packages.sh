@@ -52,8 +52,6 @@ test_python_binding() {
     test_python "${files[@]:?no tests}"
 }
 
-test_postgres() { test_python tests/system/postgres; }
-
 # node_folders FOLDER DEFAULT_TIER: Node's marker is a subfolder with the name of a tier. Prints the folders of this run's tiers.
 node_folders() {
     local tier folder

@@ -1,8 +1,7 @@
-"""Runs a tier of `tools/test/stages.toml`: python3 tools/test/tiers/main.py TIER
+"""Runs tiers of `tools/test/stages.toml` side by side: python3 tools/test/tiers/main.py TIER…
 
 ONLY=PATTERN   selects stages by a regular expression; those that they need run too, unless BUILT=1
 PART=N         selects one part of a tier that has parts; PART=commit lets the commit choose it
-AFTER=TIER,…   does not build again what these tiers have just built
 STRICT=1       fails a stage that skips a test for a reason which its tier does not expect
 KEEP_GOING=1   goes on after a stage has failed
 """
@@ -57,32 +56,35 @@ def print_report(outcomes: list[Outcome], wall: float) -> None:
     print(f"{wall:7.0f} {processor:7.0f}  in all")
 
 
-def unexpected_skips(outcome: Outcome, tier: table.Tier) -> list[str]:
+def unexpected_skips(outcome: Outcome, config: table.Table) -> list[str]:
     """The tests of a stage that could not run, for a reason that the table does not give."""
     if outcome.log is None:
         return []
+    tier = config.tiers[outcome.stage.tier]
     return logs.unexpected_skips(outcome.log, tier.expected_skips + outcome.stage.expected_skips)
 
 
-def print_tests(outcome: Outcome, tier: table.Tier) -> None:
+def print_tests(outcome: Outcome, config: table.Table) -> None:
     """Names a stage's tests that have failed, or could not run."""
     failed = logs.failed_tests(outcome.log) if outcome.failure and outcome.log else []
-    for line in failed[:MAX_NAMED_TESTS] + unexpected_skips(outcome, tier)[:MAX_NAMED_TESTS]:
+    for line in failed[:MAX_NAMED_TESTS] + unexpected_skips(outcome, config)[:MAX_NAMED_TESTS]:
         print(f"{outcome.stage.name}: {line[:MAX_LINE_CHARACTERS]}")
 
 
-def play(stages: list[table.Stage], lanes: dict[str, table.Lane], tier: table.Tier, folder: Path) -> bool:
+def play(stages: list[table.Stage], config: table.Table, folder: Path) -> bool:
     """Runs stages until one fails, and reports on them, also if the run is stopped."""
-    is_strict = os.environ.pop("STRICT", "") == "1"
-    keeps_going = os.environ.pop("KEEP_GOING", "") == "1"
+    is_strict = os.environ.get("STRICT") == "1"
+    keeps_going = os.environ.get("KEEP_GOING") == "1"
     began = time.monotonic()
     outcomes: list[Outcome] = []
     try:
-        with contextlib.closing(scheduler.run(stages, lanes, tier, PRELUDE, folder)) as ends:
+        with contextlib.closing(scheduler.run(stages, config, PRELUDE, folder)) as ends:
             for outcome in ends:
-                if is_strict and outcome.failure is None and unexpected_skips(outcome, tier):
+                if is_strict and outcome.failure is None and unexpected_skips(outcome, config):
                     outcome = replace(outcome, failure="a test was skipped; STRICT=0 allows that")
                 outcomes.append(outcome)
+                if outcome.log and outcome.stage.lane == table.MAKE_LANE:
+                    print(outcome.log.read_text(), end="")  # It has the times of its own stages.
                 minutes, seconds = divmod(int(time.monotonic() - began), 60)
                 progress = f"{minutes:2}:{seconds:02} [{len(outcomes)}/{len(stages)}]"
                 times = f"{outcome.wall:.0f} s, {outcome.processor:.0f} CPU s"
@@ -93,41 +95,39 @@ def play(stages: list[table.Stage], lanes: dict[str, table.Lane], tier: table.Ti
         print_report(sorted(outcomes, key=lambda each: stages.index(each.stage)), time.monotonic() - began)
     # The tests come last, because a CI service may show only the end of the output.
     for outcome in outcomes:
-        print_tests(outcome, tier)
+        print_tests(outcome, config)
     passed = sum(outcome.failure is None for outcome in outcomes)
     ran = sum(outcome.log is not None for outcome in outcomes)
     print(f"{passed} passed, {ran - passed} failed, {len(stages) - ran} not run")
     return passed == len(stages)
 
 
-def run(stages: table.Table, name: str) -> bool:
-    """Runs a tier, and returns whether it has passed."""
-    tier = stages.tier(name)
-    # The variables are removed, because a stage may start this program again.
-    part = table.chosen_part(os.environ.pop("PART", ""), tier)
-    selected = stages.select(
-        name,
-        pattern=os.environ.pop("ONLY", ""),
-        is_built=os.environ.pop("BUILT", "") == "1",
-        after=os.environ.pop("AFTER", ""),
-        part=part,
-    )
-    selected = table.with_setup(selected)
-    os.environ.update(tier.environment)
+def run(config: table.Table, *tiers: str) -> bool:
+    """Runs tiers, and returns whether they have passed."""
+    # These are removed, because a stage may start this program again. make passes its variables on in MAKEFLAGS too.
+    pattern = os.environ.pop("ONLY", "")
+    is_built = os.environ.pop("BUILT", "") == "1"
+    part = table.chosen_part(os.environ.pop("PART", ""), config.tier(tiers[-1]))
+    os.environ.pop("MAKEFLAGS", None)
     os.environ.pop("FORCE_COLOR", None)  # The output goes to files, and tests compare that of their children.
-    folder = LOGS / name
+    stages = config.select([*tiers], pattern, is_built, part)
+    earlier = config.tier(tiers[0]).begins_with
+    if earlier and not pattern:
+        stages = config.after_make(earlier, stages)
+    stages = table.with_setup(stages)
+    folder = LOGS / tiers[0]
     folder.mkdir(parents=True, exist_ok=True)
-    title = f"{name}, part {part} of {tier.part_count}" if part else name
-    print(f"{title}: {len(selected)} stages; their output is in {folder}", flush=True)
-    return play(selected, stages.lanes, tier, folder)
+    title = " and ".join(tiers) + (f", part {part}" if part else "")
+    print(f"{title}: {len(stages)} stages; their output is in {folder}", flush=True)
+    return play(stages, config, folder)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("tier")
-    parser.add_argument("--programs", action="store_true", help="only print the programs that the tier needs")
+    parser.add_argument("tiers", nargs="+", metavar="TIER")
+    parser.add_argument("--programs", action="store_true", help="only print the programs that they need")
     arguments = parser.parse_args()
     for stop in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
         signal.signal(stop, lambda *_: sys.exit("stopped"))
@@ -135,9 +135,9 @@ def main() -> None:
     try:
         stages = table.read(Path("tools/test/stages.toml"))
         if arguments.programs:
-            print(*table.programs_of(stages.select(arguments.tier)))
+            print(*table.programs_of(stages.select(arguments.tiers)))
             return
-        has_passed = run(stages, arguments.tier)
+        has_passed = run(stages, *arguments.tiers)
     except table.TableError as error:
         sys.exit(str(error))
     sys.exit(0 if has_passed else 1)

@@ -9,7 +9,7 @@ from collections.abc import Generator
 from dataclasses import dataclass
 from pathlib import Path
 
-from table import Lane, Stage, Tier
+from table import Lane, Stage, Table, Tier
 
 
 @dataclass(frozen=True)
@@ -26,9 +26,10 @@ class Outcome:
 class Process:
     """A running stage, in a process group of its own."""
 
-    def __init__(self, stage: Stage, lane: Lane, prelude: str, logs: Path) -> None:
+    def __init__(self, stage: Stage, lane: Lane, tier: Tier, prelude: str, logs: Path) -> None:
         self.stage = stage
-        self.log = logs / (re.sub(r"\W+", "-", stage.name) + ".log")
+        self.tier = tier
+        self.log = logs / (re.sub(r"\W+", "-", stage.name).strip("-") + ".log")
         self.began = time.monotonic()
         self.polled = self.began
         self.granted = 0.0
@@ -37,7 +38,7 @@ class Process:
         self.pid = os.posix_spawnp(
             command[0],
             command,
-            os.environ,
+            os.environ | tier.environment,
             setpgroup=0,
             # Python ignores SIGPIPE, and a shell's background job SIGINT. Children would inherit that.
             setsigdef=[signal.SIGPIPE, signal.SIGINT],
@@ -55,7 +56,7 @@ class Process:
             os.killpg(self.pid, signal.SIGTERM)
             os.killpg(self.pid, signal.SIGCONT)
 
-    def poll(self, hang_minutes: float) -> Outcome | None:
+    def poll(self) -> Outcome | None:
         """The outcome, if the stage has ended."""
         now = time.monotonic()
         wall = now - self.began
@@ -63,7 +64,7 @@ class Process:
         self.polled = now
         ended, status, usage = os.wait4(self.pid, os.WNOHANG)
         if not ended:
-            if self.granted > hang_minutes * 60:
+            if self.granted > self.tier.hang_minutes * 60:
                 self.hangs = True
                 self.stop()
                 os.kill(self.pid, signal.SIGKILL)
@@ -86,17 +87,15 @@ def overload() -> float:
     return max(1.0, os.getloadavg()[0] / (os.cpu_count() or 1))
 
 
-def has_room(stage: Stage, running: list[Process], lanes: dict[str, Lane], serial: bool) -> bool:
+def has_room(stage: Stage, running: list[Process], table: Table) -> bool:
     """Whether a stage may start beside those that run."""
     busy = [process.stage.lane for process in running]
-    if serial:
+    if table.tiers[stage.tier].serial:
         return not busy
-    return busy.count(stage.lane) < lanes[stage.lane].width
+    return busy.count(stage.lane) < table.lanes[stage.lane].width
 
 
-def run(
-    stages: list[Stage], lanes: dict[str, Lane], tier: Tier, prelude: str, logs: Path
-) -> Generator[Outcome, None, None]:
+def run(stages: list[Stage], table: Table, prelude: str, logs: Path) -> Generator[Outcome, None, None]:
     """Starts each stage when those that it needs have passed and its lane has room. Earlier stages go first."""
     waiting = list(stages)
     running: list[Process] = []
@@ -109,12 +108,14 @@ def run(
                     waiting.remove(stage)
                     failed.add(stage.name)
                     yield Outcome(stage, f"it needs {min(missing)!r}")
-                elif passed.issuperset(stage.needs) and has_room(stage, running, lanes, tier.serial):
+                elif passed.issuperset(stage.needs) and has_room(stage, running, table):
                     waiting.remove(stage)
-                    running.append(Process(stage, lanes[stage.lane], prelude, logs))
+                    running.append(
+                        Process(stage, table.lanes[stage.lane], table.tiers[stage.tier], prelude, logs)
+                    )
             time.sleep(0.05)
             for process in list(running):
-                if outcome := process.poll(tier.hang_minutes):
+                if outcome := process.poll():
                     running.remove(process)
                     (failed if outcome.failure else passed).add(outcome.stage.name)
                     yield outcome

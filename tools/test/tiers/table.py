@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 SETUP_STAGE = "setup"
+MAKE_LANE = "make"
 
 
 class TableError(Exception):
@@ -30,6 +31,8 @@ class Tier:
     expected_skips: list[str] = field(default_factory=list)
     #: Into how many parts its stages are divided, so that a run can play only one.
     part_count: int = 0
+    #: The tier that a whole run begins with, by its target of make.
+    begins_with: str = ""
     serial: bool = False
     hang_minutes: float = 30
 
@@ -48,6 +51,8 @@ class Stage:
     expected_skips: list[str] = field(default_factory=list)
     #: From 1 on, in a tier that has parts.
     part: int = 0
+    #: In a run, the tier whose settings it has.
+    tier: str = ""
 
 
 @dataclass(frozen=True)
@@ -59,25 +64,43 @@ class Table:
     tiers: dict[str, Tier]
 
     def select(
-        self, tier: str, pattern: str = "", is_built: bool = False, after: str = "", part: int = 0
+        self, tiers: list[str], pattern: str = "", is_built: bool = False, part: int = 0
     ) -> list[Stage]:
-        """The stages of a tier whose names match, with all that they need unless that is built.
+        """The stages of some tiers whose names match, with all that they need unless that is built.
 
-        `after` names tiers that have just passed, with commas between them. What they have built is not built again.
+        A suite runs once for each of its tiers, because it has other tests in each. A build runs once.
         """
-        own = self.matching(tier, pattern, part)
+        own = {tier: self.matching(tier, pattern, part) for tier in tiers}
         needed: set[str] = set()
         for stage in reversed(self.stages):
-            if stage.name in own | needed and not is_built:
+            is_wanted = stage.name in needed or any(stage.name in names for names in own.values())
+            if is_wanted and not is_built:
                 needed.update(stage.needs)
-        for earlier in filter(None, after.split(",")):
-            needed -= {stage.name for stage in self.select(earlier)}
-        wanted = own | needed
-        return [
-            replace(stage, needs=[name for name in stage.needs if name in wanted])
-            for stage in self.stages
-            if stage.name in wanted
+        first, *others = tiers
+        once = own[first] | needed
+        selected = []
+        for stage in self.stages:
+            needs = [name for name in stage.needs if name in once]
+            if stage.name in once:
+                selected.append(replace(stage, needs=needs, tier=first))
+            for tier in others:
+                if stage.name in own[tier] and stage.name not in needed:
+                    selected.append(replace(stage, name=f"{stage.name} ({tier})", needs=needs, tier=tier))
+        return selected
+
+    def after_make(self, earlier: str, stages: list[Stage]) -> list[Stage]:
+        """Adds a stage that runs `make EARLIER`, in place of the builds that this has.
+
+        Stages that need none of these builds do not wait for it, and use the processor time that it leaves.
+        """
+        make = Stage(f"make {earlier}", f"make --no-print-directory {earlier}", lane=MAKE_LANE, tier=earlier)
+        built = {stage.name for stage in self.select([earlier])}
+        others = [
+            replace(stage, needs=[make.name if name in built else name for name in stage.needs])
+            for stage in stages
+            if stage.name not in built
         ]
+        return [make, *others]
 
     def tier(self, name: str) -> Tier:
         """The settings of a tier."""
@@ -87,8 +110,10 @@ class Table:
 
     def matching(self, tier: str, pattern: str, part: int) -> set[str]:
         """The names of the stages that match a regular expression, in one part of a tier, or with 0 in all."""
-        self.tier(tier)
-        names = [stage.name for stage in self.stages if tier in stage.tiers and part in (0, stage.part)]
+        stages = [stage for stage in self.stages if tier in stage.tiers]
+        if self.tier(tier).part_count and part:
+            stages = [stage for stage in stages if stage.part == part]
+        names = [stage.name for stage in stages]
         try:
             found = {name for name in names if re.search(pattern, name)}
         except re.error as error:
@@ -100,13 +125,13 @@ class Table:
 
 def chosen_part(text: str, tier: Tier) -> int:
     """The part that PART names: a number, or `commit` for the one that the hash of HEAD picks. 0 is the whole tier."""
-    if not text or not tier.part_count:
+    if text in ("", "all") or not tier.part_count:
         return 0
     if text == "commit":
         commit = subprocess.check_output(["git", "rev-parse", "HEAD"], text=True)
         return int(commit, 16) % tier.part_count + 1
     if not text.isdecimal() or not 1 <= int(text) <= tier.part_count:
-        raise TableError(f"PART is a number from 1 to {tier.part_count}, or `commit`, not {text!r}")
+        raise TableError(f"PART is a number from 1 to {tier.part_count}, `commit` or `all`, not {text!r}")
     return int(text)
 
 
@@ -120,7 +145,7 @@ def with_setup(stages: list[Stage]) -> list[Stage]:
     programs = programs_of(stages)
     if not programs:
         return stages
-    setup = Stage(SETUP_STAGE, " ".join(["tools/setup/programs.sh", *programs]))
+    setup = Stage(SETUP_STAGE, " ".join(["tools/setup/programs.sh", *programs]), tier=stages[-1].tier)
     others = [replace(each, needs=[SETUP_STAGE, *each.needs]) if each.programs else each for each in stages]
     return [setup, *others]
 

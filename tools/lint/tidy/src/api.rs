@@ -40,6 +40,8 @@ fn scenarios() -> BTreeMap<String, Vec<(usize, String)>> {
     tree::files()
         .iter()
         .filter(|source| source.path.starts_with("tests/spec/") && source.extension() == "json")
+        // The conductor does some of their steps itself.
+        .filter(|source| !source.path.starts_with("tests/spec/cross/"))
         .map(|source| {
             let file = source.path.trim_start_matches("tests/spec/").to_owned();
             (file, steps(&source.text))

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { test } from "node:test";
-import { addDead, follow, mails, open, ponos, press, section, sees, states, visit } from "./browser.mjs";
+import { addDead, follow, mails, open, ponos, press, section, sees, states, visit } from "../browser.mjs";
 
 const MARKUP = `"><img src=x onerror=alert(1)><script>alert(2)</script><b>&amp;?#/`;
 
