@@ -7,13 +7,15 @@ use std::time::Duration;
 
 use ponos::pool::{Handlers, Moves, Pool, PoolOptions, Resident, TaskOptions, WorkOptions};
 use ponos::{Ponos, Result};
+use ponos_test_support::until;
 use tokio::sync::Notify;
 
 use super::everywhere;
 
 const SECOND: Duration = Duration::from_secs(1);
-/// In so much time a worker that has joined gets what moves at once.
+/// How long a test looks for a move that must not happen. For one that must, it waits as long as the machine needs.
 const WHILE: Duration = Duration::from_millis(600);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// What the residents of a test share.
 #[derive(Default)]
@@ -35,9 +37,13 @@ fn named(name: &'static str, world: &Arc<World>) -> Handlers {
                     if letter.asks {
                         turn.answer(&letter, name);
                     } else {
-                        world.goes_on.notified().await;
-                        let is_told = resident.job().cancellation().level().is_some();
-                        world.was_told.fetch_or(is_told, Ordering::Relaxed);
+                        let mut is_at_work = true;
+                        while is_at_work {
+                            is_at_work =
+                                tokio::time::timeout(POLL_INTERVAL, world.goes_on.notified()).await.is_err();
+                            let is_told = resident.job().cancellation().level().is_some();
+                            world.was_told.fetch_or(is_told, Ordering::Relaxed);
+                        }
                     }
                 }
                 resident.done(turn).await?;
@@ -54,7 +60,7 @@ async fn open(client: &Ponos, moves: Moves) -> Result<Pool> {
 /// A resident is at work while a worker joins that should have its key. Gives whether it was told to end meanwhile, who runs it soon
 /// after, and who does when its first worker has closed.
 async fn joined(url: &str, moves: Moves) -> Result<(bool, String, String)> {
-    let (client, other, world) = (Ponos::open(url).await?, Ponos::open(url).await?, Arc::default());
+    let (client, other, world) = (Ponos::open(url).await?, Ponos::open(url).await?, Arc::<World>::default());
     let pool = open(&client, moves).await?;
     let first = open(&other, moves).await?.work(named("first", &world)).await?;
     pool.dispatch_with("say", "k", "", TaskOptions::default().moves(moves)).await?;
@@ -67,8 +73,15 @@ async fn joined(url: &str, moves: Moves) -> Result<(bool, String, String)> {
     let options = WorkOptions::default().weight(100_000);
     let _second = pool.work_with(named("second", &world), options).await?;
     tokio::time::sleep(WHILE).await;
+    if moves == Moves::Always {
+        until("it is told to end", async || Result::<_>::Ok(world.was_told.load(Ordering::Relaxed))).await?;
+    }
     world.goes_on.notify_one();
-    tokio::time::sleep(WHILE).await;
+    let has_settled = async || {
+        tokio::time::sleep(WHILE).await;
+        Result::<_>::Ok(moves == Moves::Never || who().await? == "second")
+    };
+    until("it moves", has_settled).await?;
     let now = who().await?;
     first.close().await;
     let at_last = who().await?;
