@@ -174,8 +174,9 @@ impl Shared {
                     Ok(database) => return Some(database),
                     Err(refusal) => error = error.with_note(refusal.message()),
                 }
-                self.hub.health.fail(Access::Write, &error);
             }
+            // In each round, because a caller that reads the answer of an earlier commit only now takes the outage for ended.
+            self.hub.health.fail(Access::Write, &error);
             let jobs = std::mem::take(&mut self.queue.lock().jobs);
             jobs.into_iter().for_each(|job| drop(job.answer.send(Err(error.again()))));
             if !self.sleep(&mut bell, false, false) {
