@@ -4,9 +4,10 @@ use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
 use std::time::Duration;
 
+use futures_util::FutureExt;
 use ponos::stream::{Item, ReaderOptions, Start};
-use ponos::{ErrorKind, Ponos, Result, SetOptions};
-use ponos_test_support::{RedisServer, SqliteFile, soon, until};
+use ponos::{ClientStatus, ErrorKind, Ponos, Result, SetOptions};
+use ponos_test_support::{HANG_TIMEOUT, RedisServer, SqliteFile, soon, until};
 use rusqlite::OptionalExtension;
 
 /// Runs SQL on the file beside its clients, and returns the number that it selects, if any.
@@ -168,6 +169,38 @@ async fn an_imported_scope_begins_new_generations_on_every_engine() -> Result<()
         };
         restore(&url, copy, put_back).await?;
     }
+    Ok(())
+}
+
+/// Waits without letting any task of the test's runtime run.
+#[expect(clippy::disallowed_methods, reason = "tests have a clock of their own")]
+fn block_until(what: &str, holds: impl Fn() -> bool) {
+    let began = std::time::Instant::now();
+    while !holds() {
+        assert!(began.elapsed() < HANG_TIMEOUT, "{what}");
+        std::thread::sleep(Duration::from_millis(2));
+    }
+}
+
+#[tokio::test]
+async fn a_late_answer_of_an_earlier_commit_does_not_hide_that_the_file_is_gone() -> Result<()> {
+    let file = SqliteFile::new();
+    let client = Ponos::open(&file.url()).await?;
+    let map = client.map("m").await?;
+    map.set("early", "v").await?;
+    // While the file is held, the write is queued and cannot be answered.
+    let holder = rusqlite::Connection::open(file.path()).expect("the file opens");
+    holder.execute_batch("BEGIN IMMEDIATE").expect("the file is free");
+    let mut write = std::pin::pin!(map.set("late", vec![7; 5_000]));
+    assert!(write.as_mut().now_or_never().is_none());
+    drop(holder);
+    block_until("it is committed", || sql(&file, "SELECT count(*) FROM large") > Some(0));
+    std::fs::remove_file(file.path()).expect("the file is there");
+    block_until("the client notices", || client.status() == ClientStatus::Lost);
+
+    write.await?;
+    map.set("refused", "v").await.expect_err("the file is gone");
+    assert_eq!(client.status(), ClientStatus::Lost);
     Ok(())
 }
 

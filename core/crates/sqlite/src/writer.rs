@@ -175,9 +175,9 @@ impl Shared {
                     Err(refusal) => error = error.with_note(refusal.message()),
                 }
             }
-            // In each round, because a caller that reads the answer of an earlier commit only now takes the outage for ended.
-            self.hub.health.fail(Access::Write, &error);
             let jobs = std::mem::take(&mut self.queue.lock().jobs);
+            // Again in each round, because the late answer of an earlier commit can end the outage by mistake.
+            self.hub.health.fail(Access::Write, &error);
             jobs.into_iter().for_each(|job| drop(job.answer.send(Err(error.again()))));
             if !self.sleep(&mut bell, false, false) {
                 return None;
