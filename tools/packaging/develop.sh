@@ -8,7 +8,8 @@ source tools/packaging/platform.sh
 
 languages_of "${1:-python,node,go}"
 platform_of ""
-built=${CARGO_TARGET_DIR:-target}/debug
+profile=${PONOS_PROFILE:-dev}
+built=${CARGO_TARGET_DIR:-target}/${profile/#dev/debug}
 
 # `install` makes a new file. Writing over a library would crash a program that has it loaded.
 develop_python() {
@@ -32,5 +33,5 @@ develop_go() { tools/go-library.sh "$built/libponos_go.a" >/dev/null; }
 
 tools/setup/programs.sh toolchains redis
 # There are no examples. Asking for them makes cargo choose the features of the tests, and so share their build.
-cargo build --lib --examples
+cargo build --profile "$profile" --lib --examples
 for language in "${languages[@]}"; do "develop_$language"; done
