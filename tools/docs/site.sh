@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.."
 
 folder=$PWD/target/manual
 
-if ! cmp --silent tools/docs/manual/requirements.txt "$folder/tools/setup/requirements.txt"; then
+if ! cmp --silent tools/docs/manual/requirements.txt "$folder/tools/requirements.txt"; then
     echo "manual: installing tools/docs/manual/requirements.txt into target/manual/tools"
     python3 -m venv --clear "$folder/tools"
     "$folder/tools/bin/pip" install --quiet --requirement tools/docs/manual/requirements.txt

@@ -118,6 +118,8 @@ done
 # Test programs that run side by side may all ask for Redis. macOS has no flock, and only builds packages.
 mkdir -p "$programs/bin"
 exec 9>"$programs/lock"
-if has flock; then flock 9; fi
-
-for name; do "setup_${name//-/_}"; done
+for name; do
+    # These two only compare versions, and so need not wait for an installation.
+    if [[ $name != toolchains && $name != go ]] && has flock; then flock 9; fi
+    "setup_${name//-/_}"
+done
