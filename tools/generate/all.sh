@@ -5,8 +5,9 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 tools/setup/programs.sh linters # they format what is generated
-# The features of the whole workspace and its tests, so that the build of `make ci` is used as it is. There are no examples.
-cargo build --quiet --workspace --exclude ponos-sim --examples --bin ponos-luagen --bin ponos-apigen
+# With the features of the workspace's tests, so that the build of `make ci` is used as it is. Asking for examples chooses them,
+# and builds nothing more: only the benchmarks have any.
+cargo build --quiet --workspace --exclude ponos-sim --exclude ponos-benches --examples --bin ponos-luagen --bin ponos-apigen
 built=${CARGO_TARGET_DIR:-target}/debug
 # A test of luagen compares the scripts, so that `cargo test` cannot pass on outdated ones.
 [ "${1:-}" = --check ] || "$built/ponos-luagen"
