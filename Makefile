@@ -62,7 +62,7 @@ ci: toolchains ## formats, test, then lints, types, released APIs, the simulator
 	@$(if $(ONLY),,$(TIER) formats)
 	@$(TIER) ci $(if $(PART),long)
 
-ci-long: toolchains ## the slow tests, which CI need not run each time: [PART=1…5|commit] [ONLY=…] [BUILT=1]
+ci-long: toolchains ## the slow tests, which CI need not run each time: [PART=1…6|commit] [ONLY=…] [BUILT=1]
 	@$(TIER) long
 
 test-map test-stream test-pool test-ring: toolchains ## the tests of one primitive, in all languages

@@ -44,7 +44,7 @@ async fn entries_expire_in_their_order() -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn events_are_delayed_and_delivered_again_when_that_is_due() -> Result<()> {
     if ran_in_own_process() {
         return Ok(());
@@ -74,7 +74,7 @@ async fn events_are_delayed_and_delivered_again_when_that_is_due() -> Result<()>
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn an_event_that_no_handler_can_process_does_not_keep_its_group_busy() -> Result<()> {
     if ran_in_own_process() {
         return Ok(());

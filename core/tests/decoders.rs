@@ -63,7 +63,7 @@ proptest! {
     }
 
     #[test]
-    #[ignore = "make ci: it is slow"]
+    #[ignore = "make ci-long: it is slow"]
     fn any_text_is_a_url_or_a_clear_error(text in prop_oneof![like_a_url(), any::<String>()]) {
         match Settings::parse(&text) {
             Ok(settings) => {

@@ -14,6 +14,7 @@ cd "$(dirname "$0")/../.."
 
 export CARGO_TARGET_DIR=$PWD/target/sim
 export RUSTFLAGS="--cfg tokio_unstable"
+export RUSTC_WRAPPER=$PWD/tools/test/sim-rustc.sh
 source tools/setup/path.sh
 # Simulated tests do not wait, so more of them than cores would only take each other's caches.
 export NEXTEST_TEST_THREADS=${NEXTEST_TEST_THREADS:-num-cpus}

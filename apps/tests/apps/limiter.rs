@@ -59,7 +59,7 @@ async fn used_up_keys_stay_refused_through_a_join_a_leave_and_a_kill() -> Result
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn each_mode_keeps_its_total_through_whichever_peer_and_refills() -> Result<()> {
     let peers = ring(4).await;
     peers.iter().try_for_each(ponos_apps::install)?;
@@ -105,7 +105,7 @@ async fn a_refusal_of_one_key_refunds_the_others() -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn an_outage_is_an_error_or_a_marked_answer_as_chosen() -> Result<()> {
     let peers = ring(3).await;
     let [fail, allow, local] = [WhenDown::Fail, WhenDown::Allow, WhenDown::Local].map(|when_down| {
@@ -201,7 +201,7 @@ async fn waiters_are_served_in_order_and_a_large_one_is_not_overtaken() -> Resul
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn expired_keys_leave_a_full_peer_free() -> Result<()> {
     let peer = Ring::join("ring://127.0.0.1:0?timeout=30s&partitions=16&max_memory=1MiB").await?;
     let limiter = open(&peer, "l", Limit::new(1, Duration::from_secs(5)), |_| {});

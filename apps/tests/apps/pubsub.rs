@@ -143,7 +143,7 @@ async fn nothing_goes_to_a_peer_without_interest_and_a_dead_subscriber_fails_no_
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_rolling_restart_with_other_settings_loses_nothing_for_a_subscriber_that_stays() -> Result<()> {
     let mut peers = ring(3).await;
     let (subscription, mut sent) = (subscribe(&peers[0], "t", None, None).await, 0);

@@ -136,7 +136,7 @@ async fn the_check_fails_for_dangerous_settings() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_payload_is_read_as_people_save_it_and_bytes_stay_as_they_are() -> Result<()> {
     let site = Site::start().await;
     let typed = site.client.map_with("typed", MapOptions::default().codec("json")).await?;

@@ -199,7 +199,7 @@ async fn all_obstacles_of_a_task_are_named_and_a_schedule_says_which_run_blocks_
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn each_group_that_gives_events_up_is_named_with_their_number() -> Result<()> {
     let site = Site::start().await;
     let orders = site.client.stream("orders").await?;

@@ -10,7 +10,7 @@ use ponos_test_support::{soon, until};
 use crate::support::{Site, run};
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_waiting_task_shows_its_checkpoints_goes_back_to_one_and_gets_its_signal() {
     let site = Site::start().await;
     let pool = site.client.pool("orders").await.unwrap();

@@ -69,7 +69,7 @@ async fn below_min_replicas_to_write() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn out_of_memory() -> Result<()> {
     let server = RedisServer::start();
     fill(&server.url()).await?;

@@ -97,7 +97,7 @@ async fn a_copy_has_the_same_data_and_a_bad_file_leaves_nothing() -> Result<()> 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_scope_moves_to_a_cluster_and_another_prefix_and_its_work_goes_on() -> Result<()> {
     let (server, mut cluster) = (RedisServer::start(), Cluster::start(0, STEADY));
     let task = fill(&server.url()).await?;
@@ -181,7 +181,7 @@ async fn changes_during_an_export_are_reported_and_need_force() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn all_scopes_are_copied_and_both_sides_count_the_same() -> Result<()> {
     let source = Site::start().await;
     let target = Site::start().await;

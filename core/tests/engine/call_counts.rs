@@ -118,7 +118,7 @@ fn an_enqueue_is_one_script_on_its_fast_path() -> Result<()> {
 }
 
 #[test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 fn a_set_in_a_ring_allocates_little_on_its_three_peers() -> Result<()> {
     let runtime = runtime();
     let first = runtime.block_on(Ring::join("ring://127.0.0.1:0/counts"))?;

@@ -9,7 +9,7 @@ use ponos_test_support::{PostgresServer, RedisServer, SqliteFile, patient};
 use super::random_calls::{Timing, assert_alike, transcript};
 
 #[tokio::test]
-#[ignore = "make ci: it needs Postgres"]
+#[ignore = "make ci-long: it needs Postgres"]
 async fn four_engines_answer_random_calls_alike() -> Result<()> {
     let file = SqliteFile::new();
     let postgres = PostgresServer::start();

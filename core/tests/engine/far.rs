@@ -37,7 +37,7 @@ async fn joined<T: Send + 'static>(thread: thread::JoinHandle<T>) -> T {
 
 /// Long and short answers, alone and beside others, with changes of another node in between: each caller gets its own.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn each_caller_gets_its_own_answer() -> Result<()> {
     static BLOCKED: AtomicU64 = AtomicU64::new(0);
     let count = |wait: &mut (dyn FnMut() + Send)| {

@@ -167,7 +167,7 @@ async fn a_full_server_can_be_emptied() -> Result<()> {
 
 /// Somebody's script runs for seconds: calls say so, and the connections stay.
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_busy_server_is_waited_for_on_the_same_connections() -> Result<()> {
     let server = RedisServer::with(&["--busy-reply-threshold", "100"]);
     let client = Ponos::open(&server.url()).await?;
@@ -219,7 +219,7 @@ async fn a_user_that_lacks_a_right_is_refused_before_anything_is_written() -> Re
 
 /// Delayed events fall due while the user lacks a right for a moment: they come late, and once.
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_right_that_is_taken_for_a_moment_neither_loses_nor_doubles_delayed_events() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
@@ -369,7 +369,7 @@ async fn many_maps_are_live_again_at_once() -> Result<()> {
 
 /// A server that hangs does not fill the client's memory.
 #[tokio::test]
-#[ignore = "make ci: it stops a process"]
+#[ignore = "make ci-long: it stops a process"]
 async fn only_so_many_calls_wait() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&format!("{}?timeout=2s", server.url())).await?;

@@ -236,7 +236,7 @@ async fn a_private_key_in_the_place_of_a_path_is_not_printed() {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn certificates_and_keys_are_read_as_people_save_them() -> Result<()> {
     let authority = Authority::new("forms");
     let (_server, port) = secured(&authority, "yes");

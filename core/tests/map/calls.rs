@@ -89,7 +89,7 @@ async fn a_key_expires_and_is_told() -> ponos::Result<()> {
 
 /// An event never comes before a read on the same handle shows its change.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn an_event_comes_after_its_change_is_shown() -> ponos::Result<()> {
     let client = Ponos::open("memory://order").await?;
     let map = client.map("m").await?;

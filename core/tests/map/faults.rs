@@ -342,7 +342,7 @@ fn restore(server: &RedisServer, keys: &[&str]) {
 
 /// The log is trimmed past a replica that was away: it is loaded again, with the difference.
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_log_trimmed_past_a_sleeper_means_a_resync() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;
@@ -516,7 +516,7 @@ async fn eviction_is_refused_and_connections_are_few() -> Result<()> {
 
 /// A replica joins while others write at full speed: what it loads is what is there.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn joining_under_load_gives_the_truth() -> Result<()> {
     let server = RedisServer::start();
     let (_client, writer) = map(&server.url()).await?;

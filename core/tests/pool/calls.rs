@@ -314,7 +314,7 @@ async fn a_limit_holds_over_all_workers_and_costs_no_try() {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_limit_that_is_lifted_at_any_moment_keeps_nothing_back() {
     everywhere(async |url| {
         let (client, other) = (Ponos::open(&url).await?, Ponos::open(&url).await?);

@@ -177,7 +177,7 @@ async fn a_resumed_task_forgets_the_chosen_checkpoints_and_a_new_payload_warns_o
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn the_limit_on_bytes_names_the_largest_checkpoint_and_spares_released_programs() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("p").await?;
@@ -207,7 +207,7 @@ async fn the_limit_on_bytes_names_the_largest_checkpoint_and_spares_released_pro
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn the_checkpoint_above_the_limit_is_refused_before_its_function_runs() -> Result<()> {
     let pool = Ponos::open("memory://").await?.pool("p").await?;
     let effects = Effects::default();

@@ -42,7 +42,7 @@ async fn a_declined_task_finds_the_one_worker_that_reads_it_without_a_retry() {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn waiting_tasks_of_every_sort_follow_their_tenant_to_its_group() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("p").await?.for_tenant("acme");

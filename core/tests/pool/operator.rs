@@ -64,7 +64,7 @@ async fn inspecting_creates_nothing_and_needs_no_options() {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn pages_have_each_match_once_newest_first_and_a_scan_can_stop() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("mails").await?;

@@ -38,7 +38,7 @@ async fn catching_up_on_all_runs_a_task_for_each_missed_tick() -> Result<()> {
 }
 
 #[tokio::test(start_paused = true)]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn declaring_a_schedule_or_a_limit_again_changes_nothing() -> Result<()> {
     let pool = Ponos::open("memory://declared").await?.pool("p").await?;
     let ((handlers, ticks), (limited, starts)) = (sleepers("tick"), sleepers("k"));

@@ -19,7 +19,7 @@ async fn bytes_to_start(server: &RedisServer) -> Result<usize> {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_new_worker_reads_no_more_of_a_large_pool_than_of_a_small_one() -> Result<()> {
     let server = RedisServer::start();
     let pool = Ponos::open(&server.url()).await?.pool("p").await?;

@@ -132,7 +132,7 @@ async fn two_rings_that_began_apart_become_one_and_lose_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_ring_that_has_lost_most_members_goes_on_when_it_is_told() {
     let [first, second, third] = addresses();
     let list = format!("&peers={first}");

@@ -103,7 +103,7 @@ async fn has_all(store: &Store, acknowledged: &[(String, u64)]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn nothing_acknowledged_is_lost_when_the_peer_that_took_it_dies() {
     let (_, peers) = ring(3, "").await;
     let (end, ends) = tokio::sync::watch::channel(false);
@@ -311,7 +311,7 @@ async fn a_closed_peer_says_so() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_peer_that_was_killed_comes_back_at_its_address() {
     let (all, mut peers) = ring(3, "").await;
     peers[1].store("s").unwrap().set("k", "v").await.unwrap();
@@ -337,7 +337,7 @@ async fn a_peer_that_nobody_holds_any_more_ends() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn peers_are_found_by_a_file_a_host_name_and_by_what_a_program_says() {
     let [one, two, three] = <[String; 3]>::try_from(addresses(3)).expect("three");
     let file = std::env::temp_dir().join(format!("ponos-peers-{}", std::process::id()));

@@ -130,7 +130,7 @@ async fn a_counter_is_exact_while_a_peer_is_killed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_store_lists_its_keys_and_no_others() {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, SHORT).await;

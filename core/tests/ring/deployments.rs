@@ -35,7 +35,7 @@ pub(crate) async fn assert_filled(store: &Store) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn no_peer_is_ready_while_a_dead_member_owns_keys_but_all_serve() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "").await;
@@ -66,7 +66,7 @@ async fn no_peer_is_ready_while_a_dead_member_owns_keys_but_all_serve() -> Resul
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_leave_does_not_wait_for_a_dead_peer() -> Result<()> {
     let all: [String; 5] = addresses();
     let peers = join_all(&all, &all, "").await;
@@ -91,7 +91,7 @@ async fn a_leave_that_nobody_can_take_keys_from_ends_at_its_time_limit() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn short_programs_that_quit_leave_the_ring_as_it_was() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "").await;
@@ -107,7 +107,7 @@ async fn short_programs_that_quit_leave_the_ring_as_it_was() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_replacement_that_waits_for_lost_peers_can_declare_them_lost() -> Result<()> {
     let all: [String; 5] = addresses();
     let peers = join_all(&all, &all, "").await;

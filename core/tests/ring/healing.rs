@@ -41,7 +41,7 @@ async fn with_lost_silent_two_of_three_are_replaced_under_new_addresses() -> Res
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn with_one_copy_the_keys_of_a_dead_peer_are_reported_and_take_writes_again() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "&copies=1&lost=silent&lost_after=5s").await;
@@ -172,7 +172,7 @@ async fn a_client_declares_members_lost_and_outlives_its_ring() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_client_that_is_older_than_the_survivor_is_not_outbid_by_it() -> Result<()> {
     let all: [String; 3] = addresses();
     let old = join_all(&all[..2], &all[..2], "").await;

@@ -55,7 +55,7 @@ async fn a_store_with_one_copy_does_not_make_the_ring_wait_for_a_dead_peer() -> 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn the_level_of_a_store_holds_for_listing_and_counting() -> Result<()> {
     let all: [String; 3] = addresses();
     let peers = join_all(&all, &all, "&timeout=2s").await;

@@ -154,7 +154,7 @@ impl Load {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it kills a process"]
+#[ignore = "make ci-long: it kills a process"]
 async fn writes_with_two_acks_survive_the_kill_of_their_coordinator() {
     let (ring, mut coordinator, _other) = three([""; 3]).await;
     // It has more to write, so the kill comes in the middle of a write.
@@ -225,7 +225,7 @@ async fn a_key_expires_at_the_same_time_after_a_transfer() {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it kills a process"]
+#[ignore = "make ci-long: it kills a process"]
 async fn a_rolling_restart_of_all_peers_under_load_loses_nothing() {
     let (ring, mut one, other) = three(["&copies=2", "", ""]).await;
     fill(&store(&ring), WriteOptions::default()).await;

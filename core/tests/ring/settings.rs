@@ -84,7 +84,7 @@ async fn a_peer_that_other_machines_can_reach_needs_a_secret() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn a_running_peer_takes_a_renewed_certificate_from_its_files() -> Result<()> {
     let authority = Authority::new("renewal");
     let join = async |name: &str, more: String| {

@@ -138,7 +138,7 @@ async fn a_proof_is_for_one_connection_and_nothing_large_is_read_before_it() -> 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn peers_with_certificates_are_a_ring_and_others_are_not() -> Result<()> {
     let (ours, theirs) = (Authority::new("ring"), Authority::new("strangers"));
     ours.sign("peer", &["127.0.0.1"]);

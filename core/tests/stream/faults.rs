@@ -333,7 +333,7 @@ async fn a_reader_from_the_end_gets_all_that_follows_also_of_a_quiet_stream() ->
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn the_order_of_a_key_holds_when_its_consumer_dies() -> Result<()> {
     let server = RedisServer::start();
     let proxy = Proxy::start(server.port()).await;

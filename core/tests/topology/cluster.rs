@@ -16,7 +16,7 @@ fn calls(nodes: &[RedisServer], command: &str) -> u64 {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci-long: it runs several servers"]
 async fn each_scope_stays_on_its_shard_with_its_messages_and_replies() -> Result<()> {
     let cluster = Cluster::start(0, STEADY);
     for node in &cluster.nodes {
@@ -142,7 +142,7 @@ async fn the_channels_of_many_slots_are_subscribed_to_again_and_given_up() -> Re
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci-long: it runs several servers"]
 async fn a_shard_that_hangs_delays_only_its_own_scopes() -> Result<()> {
     let cluster = Cluster::start(0, STEADY);
     let client = Ponos::open(&format!("{}?timeout=60s", cluster.url())).await?;
@@ -183,7 +183,7 @@ async fn a_lost_answer_is_not_sent_again_like_a_redirect() -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci-long: it runs several servers"]
 async fn the_seed_leads_to_the_cluster_when_all_its_addresses_have_changed() -> Result<()> {
     let (old, new) = (Cluster::start(0, STEADY), Cluster::start(0, STEADY));
     let seed = Proxy::start(old.nodes[0].port()).await;

@@ -33,7 +33,7 @@ async fn a_write_fails_without_its_replica_also_when_it_is_repeated() -> Result<
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci-long: it runs several servers"]
 async fn a_write_in_a_cluster_waits_for_the_replica_of_its_shard() -> Result<()> {
     let cluster = Cluster::start(1, STEADY);
     let (primary, replica) = (&cluster.nodes[cluster.primary("s")], &cluster.nodes[cluster.primary("s") + 3]);

@@ -6,7 +6,7 @@ use ponos_test_support::{Cluster, Proxy, RedisServer, STEADY, until};
 use super::{eventually, refused};
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci-long: it runs several servers"]
 async fn a_client_does_not_use_another_cluster_at_the_address_of_its_primary() -> Result<()> {
     let own = Cluster::start(1, STEADY);
     let other = Cluster::start(0, STEADY);

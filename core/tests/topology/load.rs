@@ -305,7 +305,7 @@ async fn failovers_in_a_cluster_end_soon_and_lose_no_confirmed_write() -> Result
 }
 
 #[tokio::test]
-#[ignore = "make ci: it has a bound in real time"]
+#[ignore = "make ci-long: it has a bound in real time"]
 async fn failovers_in_a_cluster_end_soon_and_report_their_losses() -> Result<()> {
     in_a_cluster("none").await
 }

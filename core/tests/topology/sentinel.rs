@@ -96,7 +96,7 @@ async fn an_announced_address_is_mapped_and_checked_under_another_name() -> Resu
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci-long: it runs several servers"]
 async fn writes_wait_from_the_start_of_a_manual_failover_and_go_on_if_it_fails() -> Result<()> {
     let group = Sentinels::start(STEADY);
     let client = Ponos::open(&format!("{}?timeout=2s", group.url())).await?;
@@ -111,7 +111,7 @@ async fn writes_wait_from_the_start_of_a_manual_failover_and_go_on_if_it_fails()
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci-long: it runs several servers"]
 async fn a_client_that_its_sentinels_refuse_says_so_and_trusts_no_restarted_primary() -> Result<()> {
     let (log, mut server) = (
         Log::capture(),

@@ -67,7 +67,7 @@ async fn assert_failed_over(cluster: &Arc<Cluster>) {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci-long: it runs several servers"]
 async fn a_map_that_loads_in_a_failover_has_all_keys() -> Result<()> {
     let (client, cluster) = failing_over().await?;
     assert_eq!(client.map("b").await?.len(), KEYS);
@@ -76,7 +76,7 @@ async fn a_map_that_loads_in_a_failover_has_all_keys() -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it runs several servers"]
+#[ignore = "make ci-long: it runs several servers"]
 async fn an_export_to_a_file_begins_again_after_a_failover() -> Result<()> {
     let (client, cluster) = failing_over().await?;
     let path = format!("{}/failover-{}.ponos", env!("CARGO_TARGET_TMPDIR"), std::process::id());

@@ -10,8 +10,6 @@ import pytest
 from ponos_testing.paths import INSTALLED, ROOT
 from ponos_testing.waiting import HANG_SECONDS
 
-pytestmark = pytest.mark.tier("ci")
-
 MAX_EXAMPLE_LINES = 60
 PRINTED = {
     "saga": [

@@ -7,8 +7,6 @@ import pytest
 from ponos_testing.waiting import until_async
 from shop import in_shop, until_state
 
-pytestmark = pytest.mark.tier("ci")
-
 WORKFLOW_COUNT = 200
 
 
@@ -42,7 +40,6 @@ def assert_each_once(shop, orders):
     assert {len(tokens) for tokens in shop.tokens.values()} == {1}
 
 
-@pytest.mark.tier("long")
 @in_shop
 async def test_one_retry_ends_an_outage_under_many_workflows(shop, engine):
     shop.down = {"print"}
@@ -65,6 +62,7 @@ async def test_one_retry_ends_an_outage_under_many_workflows(shop, engine):
     assert_each_once(shop, WORKFLOW_COUNT)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("kind", ["order", "parcel", "label"])
 @in_shop
 async def test_the_retry_of_any_generation_repairs_all(shop, local_url, kind):
@@ -270,6 +268,7 @@ async def test_the_children_of_a_dead_parent_are_named_and_end_when_it_is_delete
     await shop.until_count("queued", 1)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("compensates", [True, False])
 @in_shop
 async def test_the_retry_of_a_saga_with_plain_steps_ships_no_released_stock(shop, local_url, compensates):

@@ -36,6 +36,7 @@ def go_program() -> Path:
     return Go(ROOT).program
 
 
+@pytest.mark.tier("long")
 @pytest.mark.parametrize("package", ["bindings-go", "bindings-go/otelponos"])
 def test_go_has_all_docs(go_program: Path, package: str) -> None:
     assert output(go_program, "undocumented", package) == ""

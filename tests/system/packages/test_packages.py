@@ -46,6 +46,7 @@ def test_the_links_of_a_readme_work_outside_the_repository(package: str, page: s
     assert "](../" not in text
 
 
+@pytest.mark.tier("long")
 def test_go_leaves_the_names_of_sqlite_to_the_program() -> None:
     library = max(ROOT.glob("bindings-go/lib/*/libponos.a"), key=lambda path: path.stat().st_mtime)
     prefixes = re.findall(rb"\0_?(ponos_|)sqlite3_open_v2\0", library.read_bytes())

@@ -6,8 +6,6 @@ import pytest
 from ponos_testing.postgres import Postgres
 from ponos_testing.waiting import until
 
-pytestmark = pytest.mark.tier("ci")
-
 TENANT_NAMES = ["", "acme", "a.b%2E", *(f"tenant-{number}" for number in range(5))]
 
 

@@ -4,13 +4,10 @@ import sys
 from pathlib import Path
 
 import ponos.sync
-import pytest
 from observed import metric
 from ponos_testing.postgres import run
 from ponos_testing.programs import postgres_bin
 from ponos_testing.waiting import HANG_SECONDS, until
-
-pytestmark = pytest.mark.tier("ci")
 
 
 def dump(db):

@@ -12,8 +12,6 @@ from ponos_testing.processes import ponos_command
 from ponos_testing.waiting import until
 from relay import Relay
 
-pytestmark = pytest.mark.tier("ci")
-
 
 def test_sessions_that_a_client_has_lost_are_ended(db, endings):
     relay = endings.enter_context(closing(Relay(db.server)))

@@ -14,8 +14,6 @@ from ponos_testing.postgres import PgBouncer
 from ponos_testing.tiers import IS_FULL
 from ponos_testing.waiting import HANG_SECONDS, real_time_bound, until
 
-pytestmark = pytest.mark.tier("ci")
-
 #: A server lets one transaction at a time hold this lock, from just before its commit until that has ended.
 NOTIFY_LOCKS = "SELECT pid FROM pg_locks WHERE locktype = 'object' AND classid = 'pg_database'::regclass"
 WAITING_FOR_REPLICA = "SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'"

@@ -7,8 +7,6 @@ import pytest
 from ponos_testing.tiers import IS_FULL
 from ponos_testing.waiting import HANG_SECONDS, until
 
-pytestmark = pytest.mark.tier("ci")
-
 ECHO = {"echo": lambda job: job.payload}
 #: The most rows that a search of a table may read on average. One that walks over dead or foreign rows reads ever more.
 ROWS_FOR_A_SEARCH = 5

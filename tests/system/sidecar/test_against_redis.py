@@ -8,8 +8,6 @@ import pytest
 from ponos_testing.redis import running_redis
 from wire import Connection, Error, encode
 
-pytestmark = pytest.mark.tier("ci")
-
 SEED, PIPELINES = int(os.environ.get("PONOS_SEED", "1")), int(os.environ.get("PONOS_PIPELINES", "60"))
 # No key expires during a run, and times to live differ by far more than a run takes.
 STEP = 10_000_000

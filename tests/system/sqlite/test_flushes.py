@@ -11,8 +11,6 @@ from launch import program
 from ponos_testing.ledger import Ledger
 from ponos_testing.waiting import until
 
-pytestmark = pytest.mark.tier("ci")
-
 
 def keys_after_a_power_cut(start, disk, query):
     """The keys that were acknowledged, and those that are left."""

@@ -10,8 +10,6 @@ from launch import HERE
 from mounts import NOT_PERMITTED
 from ponos_testing.waiting import HANG_SECONDS
 
-pytestmark = pytest.mark.tier("ci")
-
 UNSHARE = ["unshare", "--user", "--map-root-user", "--mount"]
 
 

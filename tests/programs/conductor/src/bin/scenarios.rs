@@ -15,6 +15,8 @@ use ponos_tests::report::Report;
 use ponos_tests::scenario::{self, File, Scenario};
 use ponos_tests::tier::Tier;
 
+const BINDINGS: [Language; 4] = [Language::Python, Language::Node, Language::Go, Language::Kotlin];
+
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Engine {
     Memory,
@@ -90,7 +92,7 @@ async fn main() -> ExitCode {
     let servers = Servers::default();
     let mut report = Report::default();
     for language in languages {
-        if language != Language::Rust && !Tier::Ci.is_selected() {
+        if language != Language::Rust && !Tier::Ci.is_selected() && !Tier::Long.is_selected() {
             continue; // It has no play in this run, and its package may not be installed.
         }
         // A language that is not installed is a failure: silence would look like success.
@@ -115,7 +117,7 @@ fn plays(files: &[File], program: &Program, servers: &Servers, mode: Mode) -> Ve
             let played = if has_parts { with_parts(file, scenario) } else { Some(scenario.clone()) };
             let Some(scenario) = &played else { continue };
             let mut engines = engines(language, file, scenario, mode);
-            engines.retain(|engine| tier_of(language, scenario, *engine, mode).is_selected());
+            engines.retain(|engine| tier_of(language, scenario, number, *engine, mode).is_selected());
             for engine in engines {
                 let actors = actors(language, scenario, engine);
                 plays.push(Play {
@@ -159,7 +161,9 @@ fn engines(language: Language, file: &File, scenario: &Scenario, mode: Mode) -> 
     choices.into_iter().filter_map(|(engine, is_chosen)| is_chosen.then_some(engine)).collect()
 }
 
-fn tier_of(language: Language, scenario: &Scenario, engine: Engine, mode: Mode) -> Tier {
+/// The bindings are generated from one description. So in `make ci` they take turns with the scenarios of a file,
+/// and each plays the others in `make ci-long`.
+fn tier_of(language: Language, scenario: &Scenario, number: usize, engine: Engine, mode: Mode) -> Tier {
     if scenario.real_time {
         return Tier::Full;
     }
@@ -174,7 +178,8 @@ fn tier_of(language: Language, scenario: &Scenario, engine: Engine, mode: Mode) 
     match engine {
         Engine::Memory | Engine::Redis if is_quick => Tier::Test,
         Engine::Sentinel | Engine::Cluster => Tier::Long,
-        _ => Tier::Ci,
+        _ if language == Language::Rust || language == BINDINGS[number % BINDINGS.len()] => Tier::Ci,
+        _ => Tier::Long,
     }
 }
 
