@@ -120,12 +120,21 @@ test_go_races_and_leaks() {
     MALLOC_ARENA_MAX=1 go_tests -run LeaveNoMemory
 }
 
+# PONOS_KOTLIN_TEST selects tests by a part of their names.
 test_kotlin() {
-    local compiled=$PONOS_INSTALLED/kotlin/tests
+    local compiled=$PONOS_INSTALLED/kotlin/tests selection=(--fail-if-no-tests)
+    if [ -n "${PONOS_KOTLIN_TEST:-}" ]; then
+        selection+=("--include-methodname=.*$PONOS_KOTLIN_TEST.*")
+    elif [ -n "${PONOS_PRIMITIVE:-}" ]; then
+        selection+=("--include-tag=$PONOS_PRIMITIVE")
+    elif [ "$PONOS_TIER" = ci ]; then
+        selection+=(--exclude-tag=long)
+    elif [ "$PONOS_TIER" = long ]; then
+        selection=(--include-tag=long) # There may be none.
+    fi
     tools/test/programs.sh kotlin
     timeout 20m java "@$compiled/options" -Djava.util.logging.config.file=/dev/null org.junit.platform.console.ConsoleLauncher \
-        execute --scan-class-path "$compiled/classes" --fail-if-no-tests --disable-banner --disable-ansi-colors \
-        ${PONOS_PRIMITIVE:+"--include-tag=$PONOS_PRIMITIVE"} ${PONOS_KOTLIN_TEST:+"--include-methodname=.*$PONOS_KOTLIN_TEST.*"}
+        execute --scan-class-path "$compiled/classes" --disable-banner --disable-ansi-colors "${selection[@]}"
 }
 
 # One stage, because the demos share their folders. It needs the programs of examples/rust.
