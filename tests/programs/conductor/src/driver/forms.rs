@@ -111,7 +111,7 @@ mod tests {
     use super::*;
 
     fn forms(language: Language) -> Forms {
-        let table = operations(Path::new("..")).expect("the table of operations");
+        let table = operations(Path::new("../../..")).expect("the table of operations");
         Forms::new(language, table)
     }
 
