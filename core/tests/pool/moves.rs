@@ -7,13 +7,13 @@ use std::time::Duration;
 
 use ponos::pool::{Handlers, Moves, Pool, PoolOptions, Resident, TaskOptions, WorkOptions};
 use ponos::{Ponos, Result};
-use ponos_test_support::until;
+use ponos_test_support::{checks_real_time, until};
 use tokio::sync::Notify;
 
 use super::everywhere;
 
 const SECOND: Duration = Duration::from_secs(1);
-/// How long a test looks for a move that must not happen. For one that must, it waits as long as the machine needs.
+/// How long a move may take on a quiet machine. On a busy one, the test waits longer for a move that must happen.
 const WHILE: Duration = Duration::from_millis(600);
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
@@ -60,7 +60,10 @@ async fn open(client: &Ponos, moves: Moves) -> Result<Pool> {
 /// A resident is at work while a worker joins that should have its key. Gives whether it was told to end meanwhile, who runs it soon
 /// after, and who does when its first worker has closed.
 async fn joined(url: &str, moves: Moves) -> Result<(bool, String, String)> {
-    let (client, other, world) = (Ponos::open(url).await?, Ponos::open(url).await?, Arc::<World>::default());
+    let client = Ponos::open(url).await?;
+    let other = Ponos::open(url).await?;
+    let world = Arc::<World>::default();
+    let is_busy = !checks_real_time();
     let pool = open(&client, moves).await?;
     let first = open(&other, moves).await?.work(named("first", &world)).await?;
     pool.dispatch_with("say", "k", "", TaskOptions::default().moves(moves)).await?;
@@ -73,13 +76,13 @@ async fn joined(url: &str, moves: Moves) -> Result<(bool, String, String)> {
     let options = WorkOptions::default().weight(100_000);
     let _second = pool.work_with(named("second", &world), options).await?;
     tokio::time::sleep(WHILE).await;
-    if moves == Moves::Always {
+    if is_busy && moves == Moves::Always {
         until("it is told to end", async || Result::<_>::Ok(world.was_told.load(Ordering::Relaxed))).await?;
     }
     world.goes_on.notify_one();
     let has_settled = async || {
         tokio::time::sleep(WHILE).await;
-        Result::<_>::Ok(moves == Moves::Never || who().await? == "second")
+        Result::<_>::Ok(!is_busy || moves == Moves::Never || who().await? == "second")
     };
     until("it moves", has_settled).await?;
     let now = who().await?;
@@ -91,7 +94,7 @@ async fn joined(url: &str, moves: Moves) -> Result<(bool, String, String)> {
 }
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci: it has a bound in real time"]
 async fn a_resident_moves_when_its_options_say() {
     everywhere(async |url| {
         let told = |told, now: &str| (told, now.to_owned(), "second".to_owned());

@@ -1,7 +1,7 @@
 //! A Redis server as a state machine: bytes of clients in, bytes for clients out.
 //!
 //! It has the commands, data types, users, channels and errors that Ponos needs, and runs its scripts. Time is passed
-//! in; there are no sockets and no threads, so a simulation decides what arrives when. `tests/same_answers.rs` holds it
+//! in; there are no sockets and no threads, so a simulation decides what arrives when. `tests/same_answers` holds it
 //! against a real server.
 
 mod access;
