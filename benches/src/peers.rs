@@ -252,9 +252,11 @@ fn copy(from: &Path, to: &Path) {
 fn one_set() -> impl Iterator<Item = String> {
     let head = ["2", "ponos:{raw}:h", "ponos:{raw}:log", "ponos:{raw}:c", "bytes", &"n".repeat(48)]
         .map(str::to_owned);
-    // The key, its change up to the value, and the rest: as long as the engine's own, whatever their bytes. Then the server's run.
+    // The key, its change up to the value, and the rest: as long as the engine's own, whatever their bytes.
     let (front, rest) = ("f".repeat(48), "v".repeat(109));
-    head.into_iter().chain(["key-__rand_int__".to_owned(), front, rest, "0".to_owned()])
+    // The key of the fence, the epoch and the server's run.
+    let for_prelude = ["ponos:{raw}:h:fence-0123456789abcdef:h-", "0", "0"].map(str::to_owned);
+    head.into_iter().chain(["key-__rand_int__".to_owned(), front, rest]).chain(for_prelude)
 }
 
 /// The script for sets, as the engine sends it. A command line has no zero bytes, so its packed numbers are put into its text.

@@ -29,6 +29,7 @@ use crate::handle::{ClientContext, client_closed};
 use crate::map::{self, Codec, Map, MapOptions, TypedMap};
 use crate::pool::{self, Pool, PoolOptions};
 use crate::stream::{self, Stream, StreamOptions};
+use crate::warnings::WarnOnce;
 
 const PRUNE_INTERVAL: Duration = Duration::from_secs(10);
 
@@ -153,6 +154,7 @@ impl Ponos {
             gate: Arc::default(),
             quarantine: Quarantine::default(),
             janitor,
+            warnings: WarnOnce::default(),
         };
         let inner = Arc::new(Inner {
             settings,

@@ -16,6 +16,7 @@ use ponos_model::error::{Error, Result};
 use tokio::sync::watch;
 
 use crate::expiry::Janitor;
+use crate::warnings::WarnOnce;
 
 /// What a client gives to each object that it opens.
 #[derive(Clone)]
@@ -26,6 +27,7 @@ pub(crate) struct ClientContext {
     pub(crate) gate: Arc<Gate>,
     pub(crate) quarantine: Quarantine,
     pub(crate) janitor: Arc<Janitor>,
+    pub(crate) warnings: WarnOnce,
 }
 
 pub(crate) fn client_closed() -> Error {

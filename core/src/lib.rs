@@ -41,6 +41,7 @@ pub mod pool;
 pub mod simulation;
 mod step;
 pub mod stream;
+mod warnings;
 
 pub use bytes::Bytes;
 #[cfg(feature = "ring")]

@@ -23,8 +23,8 @@ pub struct StreamOptions {
     pub max_len: Option<u64>,
     /// How many bytes of events the stream keeps. Default: the stored limit, or 256 MiB.
     pub max_bytes: Option<u64>,
-    /// How long events are kept; 0 means for ever. Older ones are not delivered, and are reported as a gap. They wait for a group only
-    /// if `when_behind` was given as `keep` or `reject`. Default: the stored limit, or for ever.
+    /// How long events are kept; 0 means for ever. Older ones are not delivered, and are reported as a gap. But a group gets all that
+    /// it has not acknowledged, unless `when_behind` is `skip`. Default: the stored limit, or for ever.
     pub max_age: Option<Duration>,
     /// What happens if the stream is full and a group has not acknowledged the oldest events. `keep` (the
     /// default) keeps them, up to four times the limits; then a publish fails with `Limited`. `skip` removes
@@ -46,6 +46,9 @@ pub struct StreamOptions {
     /// and order holds within a key. Another number than the stored one is refused. Default: the stored number, or 1.
     #[cfg_attr(apigen, go_option = "Access")]
     pub parts: Option<usize>,
+    /// Stores the limits when the stream is opened, even if that removes events. Otherwise a limit that is lower than the stream's
+    /// waits until this handle publishes, unless the stream has parts or these options name a time to live.
+    pub store_limits: bool,
 }
 
 /// The state of a stream.
@@ -340,6 +343,7 @@ impl StreamOptions {
         let mut options = ponos::StreamOptions::default().codec(&codec);
         options.inspect = self.inspect;
         options.parts = self.parts;
+        options.store_limits = self.store_limits;
         if let Some(events) = self.max_len {
             options = options.max_len(events);
         }

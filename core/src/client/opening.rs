@@ -56,7 +56,7 @@ impl Ponos {
             client
                 .through_outages(|| async {
                     let handle = self.inner.streams.handle(&key, client, open).await?;
-                    handle.name_policy(policy).await?;
+                    handle.name_policy(policy, options.stores_at_once()).await?;
                     Ok(Stream { shared: handle })
                 })
                 .await

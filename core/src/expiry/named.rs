@@ -1,5 +1,7 @@
 //! The settings that a handle names. They replace the stored ones once, when it is opened. Later they only fill in what a new life
 //! of the object lacks, so a running program undoes no change.
+//!
+//! Opening a stream to read it destroys nothing. So a limit that is tighter than the stored one waits for the handle's first publish.
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
@@ -19,11 +21,22 @@ pub(crate) trait Tracked: Sync {
     fn read_policy(&self) -> impl Future<Output = Result<()>> + Send;
 }
 
+/// How far the named settings have replaced the stored ones.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Progress {
+    NotBegun,
+    /// All but the limits that were tighter than these, which the stream had when the handle was opened.
+    Partial(Policy),
+    #[default]
+    Complete,
+}
+
 #[derive(Default)]
 pub(crate) struct NamedPolicy {
     policy: Mutex<Policy>,
-    /// Whether it has yet to replace the stored settings.
-    is_pending: AtomicBool,
+    progress: Mutex<Progress>,
+    /// Whether it stores no tighter limits yet.
+    awaits_publish: AtomicBool,
     /// The last generation that had all of these settings.
     complete_generation: AtomicU64,
     /// When a write has last declared them, by the engine's clock.
@@ -32,9 +45,43 @@ pub(crate) struct NamedPolicy {
     checking: tokio::sync::Mutex<()>,
 }
 
+impl Progress {
+    /// The settings to store now, and the progress after that.
+    fn advance(self, named: Policy, stored: Policy, awaits_publish: bool) -> (Policy, Self) {
+        match self {
+            Self::NotBegun if awaits_publish => {
+                let harmless = named.no_tighter_than(stored);
+                (harmless, if harmless == named { Self::Complete } else { Self::Partial(stored) })
+            }
+            Self::NotBegun => (named, Self::Complete),
+            Self::Partial(at_open) if awaits_publish => (stored.or(named.no_tighter_than(at_open)), self),
+            Self::Partial(at_open) => {
+                (named.unless_changed(at_open, stored).or(stored).or(named), Self::Complete)
+            }
+            Self::Complete => (stored.or(named), self),
+        }
+    }
+}
+
 impl NamedPolicy {
     pub(crate) fn get(&self) -> Policy {
         *self.policy.lock()
+    }
+
+    /// Makes tighter limits wait for [`NamedPolicy::note_publish`].
+    pub(crate) fn await_publish(&self) {
+        self.awaits_publish.store(true, Ordering::Relaxed);
+    }
+
+    /// The next [`NamedPolicy::after_write`] stores the limits that have waited. Returns whether this is the first publish.
+    pub(crate) fn note_publish(&self) -> bool {
+        // Read first, so that the threads of a busy publisher do not all write to it.
+        self.awaits_publish.load(Ordering::Relaxed) && self.awaits_publish.swap(false, Ordering::Relaxed)
+    }
+
+    /// Whether some of its limits are not stored.
+    pub(crate) fn is_partial(&self) -> bool {
+        matches!(*self.progress.lock(), Progress::Partial(_))
     }
 
     /// Stores these settings with the object. After an error, the next write tries again.
@@ -43,7 +90,7 @@ impl NamedPolicy {
             return Ok(());
         }
         *self.policy.lock() = policy;
-        self.is_pending.store(true, Ordering::Relaxed);
+        *self.progress.lock() = Progress::NotBegun;
         self.complete_generation.store(0, Ordering::Relaxed);
         time::within(deadline, "storing the settings", self.store(object)).await
     }
@@ -102,7 +149,8 @@ impl NamedPolicy {
     }
 
     fn is_checked(&self, tracker: &PolicyTracker, generation: u64) -> bool {
-        self.complete_generation.load(Ordering::Relaxed) >= generation
+        let has_limits_due = self.is_partial() && !self.awaits_publish.load(Ordering::Relaxed);
+        (self.complete_generation.load(Ordering::Relaxed) >= generation && !has_limits_due)
             || (self.get().is_empty() && tracker.reading().generation >= generation)
     }
 
@@ -112,21 +160,22 @@ impl NamedPolicy {
         object.read_policy().await?;
         let reading = tracker.reading();
         let stored = reading.record.policy;
-        let is_pending = self.is_pending.load(Ordering::Relaxed);
-        let change = if is_pending { named } else { stored.or(named) };
+        let progress = *self.progress.lock();
+        let awaits_publish = self.awaits_publish.load(Ordering::Relaxed);
+        let (change, next) = progress.advance(named, stored, awaits_publish);
         let wanted = change.or(stored);
-        if wanted != stored && (is_pending || reading.generation > 0) {
+        if wanted != stored && (progress == Progress::NotBegun || reading.generation > 0) {
             // First, because the program may end right after its first write.
             tracker.set_alarm_in(wanted.shortest_life_ms());
             tracker.maintain(change).await?;
-            if wanted != stored.or(named) {
+            if wanted != stored.or(change) {
                 tracing::warn!(name = tracker.name(), before = %stored, now = %wanted, "the stored settings are changed for all programs");
             }
             if reading.generation > 0 {
                 object.read_policy().await?;
             }
         }
-        self.is_pending.store(false, Ordering::Relaxed);
+        *self.progress.lock() = next;
         self.complete_generation.store(reading.generation, Ordering::Relaxed);
         Ok(())
     }

@@ -29,9 +29,11 @@ impl Shared {
         let now = self.engine.now();
         let doubts = self.local.known().doubts;
         let mut tail = self.link.tail().await?;
-        if let Some(found) = &tail
-            && (found.record.is_due(now) || self.has_old_events(found, now).await?)
-        {
+        let first_young = match &tail {
+            Some(found) if !found.record.is_due(now) => self.first_young_behind_old(found, now).await?,
+            _ => None,
+        };
+        if first_young.is_some() || tail.as_ref().is_some_and(|found| found.record.is_due(now)) {
             let is_removed = !self.is_inspected && self.tracker.expire().await?;
             tail =
                 if is_removed { self.link.tail().await? } else { tail.filter(|tail| !tail.has_expired(now)) };
@@ -41,15 +43,20 @@ impl Shared {
         if !self.is_inspected {
             self.tracker.set_alarms();
         }
+        if let (Some(tail), Some(first_young)) = (&tail, first_young) {
+            self.check_kept_events(tail, first_young).await;
+        }
         Ok(tail)
     }
 
-    async fn has_old_events(&self, tail: &Tail, now: u64) -> Result<bool> {
+    /// The first event within `max_age`, if older ones are stored.
+    async fn first_young_behind_old(&self, tail: &Tail, now: u64) -> Result<Option<u64>> {
         match tail.record.policy.max_age_ms() {
             Some(max_age) if !self.is_inspected && tail.first <= tail.last.seq => {
-                Ok(self.link.since(now.saturating_sub(max_age)).await? > tail.first)
+                let first_young = self.link.since(now.saturating_sub(max_age)).await?;
+                Ok((first_young > tail.first).then_some(first_young))
             }
-            _ => Ok(false),
+            _ => Ok(None),
         }
     }
 

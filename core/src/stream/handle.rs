@@ -88,6 +88,7 @@ impl SharedState for Shared {
     }
 
     async fn stop(&self) {
+        self.warn_of_unstored_limits();
         self.local.close();
         self.tasks.stop_and_wait().await;
         if let Some(parts) = &self.parts {
@@ -107,10 +108,17 @@ impl Handle<Shared> {
         }
     }
 
-    /// Stores the settings that the handle is opened with.
+    /// Stores the settings that the handle is opened with. Tighter limits wait for its first publish, unless `is_at_once`.
     #[boxed]
-    pub(crate) async fn name_policy(&self, policy: Policy) -> Result<()> {
+    pub(crate) async fn name_policy(&self, policy: Policy, is_at_once: bool) -> Result<()> {
+        if !is_at_once {
+            self.own.policy.await_publish();
+        }
         match self.own.policy.set(&**self, policy, self.deadline()).await {
+            Ok(()) if self.own.policy.is_partial() => {
+                self.note_unstored_limits(policy).await;
+                Ok(())
+            }
             // A program can still read while the engine refuses writes.
             Err(error) if !error.maybe_applied() && self.ask().await.is_ok() => {
                 tracing::warn!(stream = self.id.name, %error, "the settings are not stored until the next publish");
@@ -123,6 +131,14 @@ impl Handle<Shared> {
     /// Makes sure that the stream has the settings of this handle, and that what was published expires in time.
     pub(super) async fn after_write(&self, generation: u64, deadline: Instant) {
         self.own.policy.after_write(&**self, generation, deadline).await;
+    }
+
+    /// As [`Handle::after_write`], and also stores the limits that have waited for a publish.
+    pub(super) async fn after_publish(&self, generation: u64, deadline: Instant) {
+        if self.own.policy.note_publish() {
+            *self.unstored_limits.lock() = Policy::default();
+        }
+        self.after_write(generation, deadline).await;
     }
 
     /// The limits of a publish, where the stream has none of its own.

@@ -38,6 +38,7 @@ mod pull;
 mod reader;
 mod redrive;
 mod reply;
+mod retention_warnings;
 mod seats;
 pub(crate) mod serve;
 mod shared;

@@ -27,6 +27,8 @@ pub struct StreamOptions {
     pub inspect: bool,
     /// The number of its parts: see [`StreamOptions::parts()`].
     pub parts: Option<usize>,
+    /// Whether lower limits apply without a publish: see [`StreamOptions::store_limits()`].
+    pub store_limits: bool,
     named: Policy,
     /// As it was given, before it was rounded up to milliseconds.
     exact_max_age: Duration,
@@ -39,6 +41,7 @@ impl Default for StreamOptions {
             retention: Retention::default(),
             inspect: false,
             parts: None,
+            store_limits: false,
             named: Policy::default(),
             exact_max_age: Duration::ZERO,
         }
@@ -73,6 +76,14 @@ impl StreamOptions {
         self
     }
 
+    /// Stores the limits when the stream is opened, even if that removes events. By default, a limit that is lower than the stream's
+    /// waits until this handle publishes, unless the stream has parts or these options name a time to live.
+    #[must_use]
+    pub const fn store_limits(mut self) -> Self {
+        self.store_limits = true;
+        self
+    }
+
     /// Sets how many events the stream keeps (default 1,000,000).
     #[must_use]
     pub const fn max_len(mut self, events: u64) -> Self {
@@ -90,7 +101,7 @@ impl StreamOptions {
     }
 
     /// Sets how long events are kept (default, and for zero: for ever). Older ones are not delivered, and are reported as a gap.
-    /// They wait for a group only if [`when_behind`](Self::when_behind) is set to keep them.
+    /// But a group gets all that it has not acknowledged, unless [`when_behind`](Self::when_behind) is set to skip them.
     #[must_use]
     pub fn max_age(mut self, age: Duration) -> Self {
         self.retention.max_age = millis(age);
@@ -113,6 +124,12 @@ impl StreamOptions {
     pub const fn ttl(mut self, ttl: Ttl) -> Self {
         self.named.ttl = Some(ttl);
         self
+    }
+
+    /// Whether lower limits apply without a publish. A program that names parts or a time to live is of release 0.4.0 or later, which
+    /// stored all limits at once.
+    pub(crate) const fn stores_at_once(&self) -> bool {
+        self.store_limits || self.parts.is_some() || self.named.ttl.is_some()
     }
 
     pub(crate) fn check(&self) -> Result<()> {

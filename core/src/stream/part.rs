@@ -75,7 +75,7 @@ impl Part {
     /// Makes sure that what was published expires in time.
     pub(crate) async fn after_write(&self, verdict: &Verdict, deadline: Instant) {
         if let Verdict::Done { generation, .. } = verdict {
-            self.shared.after_write(*generation, deadline).await;
+            self.shared.after_publish(*generation, deadline).await;
         }
     }
 }

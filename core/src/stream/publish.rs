@@ -245,7 +245,7 @@ impl Stream {
                         } else {
                             Lineage::default()
                         };
-                        shared.after_write(generation, deadline).await;
+                        shared.after_publish(generation, deadline).await;
                         Ok(fates.into_iter().map(|fate| published(generation, fate, &lineage)).collect())
                     }
                     (Verdict::Refused(Refusal::LastDiffers), Some(last)) => {

@@ -17,6 +17,7 @@ use ponos_model::error::{Error, Result, quoted};
 use ponos_model::format;
 use ponos_model::op_id::OpId;
 use ponos_model::parts::Part;
+use ponos_model::policy::Policy;
 use ponos_model::stream::directory::Directory;
 use ponos_model::stream::lineage::Lineage;
 use ponos_model::stream::log::KEEP_ALL;
@@ -53,6 +54,8 @@ pub(crate) struct Shared {
     pub(super) tracker: PolicyTracker,
     /// The [doubts](super::local::Known::doubts) at the last read of the policy.
     pub(super) answered_doubts: AtomicU64,
+    /// The settings of the last handle whose limits wait for its first publish.
+    pub(super) unstored_limits: Mutex<Policy>,
     pub(super) client: ClientContext,
     pub(super) quarantine: Quarantine,
     /// Of a stream with parts. Its calls go to these, and its own link stays unused.
@@ -124,6 +127,7 @@ impl Shared {
             tasks,
             meters: Arc::default(),
             answered_doubts: AtomicU64::new(0),
+            unstored_limits: Mutex::default(),
             client: client.clone(),
             quarantine,
             parts: None,

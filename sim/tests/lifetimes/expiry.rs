@@ -15,13 +15,18 @@ async fn stored_events(client: &Ponos, scope: &str, name: &str) -> Result<u64> {
     Ok(stream.info().await?.unwrap().len)
 }
 
+/// Events of this age in seconds are lost for groups too.
+fn skipping_after(max_age: u64) -> StreamOptions {
+    StreamOptions::default().max_age(seconds(max_age)).when_behind(WhenBehind::Skip)
+}
+
 #[test]
 fn delayed_events_and_dead_letters_go_by_the_stored_limits() {
     on_each_engine(0, async |[owner, other], _| {
         let stream = owner.stream_with("s", StreamOptions::default().max_len(3)).await?;
         owner
             .scope("s")
-            .stream_with("dead", StreamOptions::default().max_len(2).max_age(seconds(60)))
+            .stream_with("dead", StreamOptions::default().max_len(2).max_age(seconds(60)).store_limits())
             .await?;
         for _ in 0..5 {
             stream.publish_with("t", "v", PublishOptions::default().delay(seconds(5))).await?;
@@ -49,7 +54,7 @@ fn a_lower_max_bytes_trims_no_more_than_it_has_to() {
         let stream = one.stream("s").await?;
         publish_many(&stream, 100).await?;
         let half = stream.info().await?.unwrap().bytes / 2;
-        other.stream_with("s", StreamOptions::default().max_bytes(half)).await?;
+        other.stream_with("s", StreamOptions::default().max_bytes(half).store_limits()).await?;
         for _ in 0..60 {
             assert_eq!(stream.info().await?.unwrap().len, 50);
             stream.publish("t", "v").await?;
@@ -66,7 +71,7 @@ fn old_events_are_a_gap_also_if_they_are_cached_or_prefetched() {
         let unordered = viewed.sink("unordered").await?;
         let ordered = viewed.sink_with("ordered", SinkOptions::default().order(Order::ByKey(4))).await?;
         viewed.sink("absent").await?.close().await?;
-        let stream = publisher.stream_with("s", StreamOptions::default().max_age(seconds(10))).await?;
+        let stream = publisher.stream_with("s", skipping_after(10)).await?;
         publish_many(&stream, 3).await?;
         sleep(seconds(6)).await;
         publish_many(&stream, 1).await?;
@@ -88,7 +93,7 @@ fn old_events_wait_for_a_group_if_that_is_asked_for_or_the_age_is_raised() {
         StreamOptions::default().max_age(seconds(50)),
     ] {
         on_each_engine(0, async |[one, other], _| {
-            let stream = one.stream_with("s", StreamOptions::default().max_age(seconds(10))).await?;
+            let stream = one.stream_with("s", skipping_after(10)).await?;
             let sink = stream.sink("g").await?;
             publish_many(&stream, 1).await?;
             other.stream_with("s", change.clone()).await?;
@@ -165,7 +170,7 @@ fn readers_deliver_no_event_that_has_expired_since_they_fetched_it() {
 #[test]
 fn an_event_that_expires_before_its_retry_frees_its_key() {
     on_each_engine(0, async |[client, _], _| {
-        let stream = client.stream_with("s", StreamOptions::default().max_age(seconds(10))).await?;
+        let stream = client.stream_with("s", skipping_after(10)).await?;
         let sink = stream.sink_with("g", SinkOptions::default().order(Order::Total)).await?;
         publish_many(&stream, 1).await?;
         sink.next().await.unwrap()?.event().unwrap().nack_after(seconds(600)).await?;

@@ -8,6 +8,7 @@
 
 mod expiry;
 mod handles;
+mod kept_events;
 #[path = "../../../core/tests/engine/random_calls.rs"]
 mod random_calls;
 

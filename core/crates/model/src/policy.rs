@@ -117,10 +117,32 @@ impl Policy {
         }
     }
 
-    /// Whether events go at their age although a group has not settled them. A `when_behind` that keeps them has to be named.
+    /// These settings, without the limits by which a stream would keep less than it does with `stored`, or refuse more publishes.
     #[must_use]
-    pub const fn expires_unsettled(&self) -> bool {
-        self.max_age.is_some() && matches!(self.when_behind, None | Some(WhenBehind::Skip))
+    pub fn no_tighter_than(self, stored: Self) -> Self {
+        let now = stored.retention(Retention::default());
+        let keeps_as_long = |age: &u64| *age == 0 || (now.max_age > 0 && *age >= now.max_age);
+        Self {
+            max_len: self.max_len.filter(|events| *events >= now.max_len),
+            max_bytes: self.max_bytes.filter(|bytes| *bytes >= now.max_bytes),
+            max_age: self.max_age.filter(keeps_as_long),
+            when_behind: self
+                .when_behind
+                .filter(|choice| [WhenBehind::Keep, now.when_behind].contains(choice)),
+            ttl: self.ttl,
+        }
+    }
+
+    /// These settings, without those that differ between `before` and `after`.
+    #[must_use]
+    pub fn unless_changed(self, before: Self, after: Self) -> Self {
+        Self {
+            max_len: self.max_len.filter(|_| before.max_len == after.max_len),
+            max_bytes: self.max_bytes.filter(|_| before.max_bytes == after.max_bytes),
+            max_age: self.max_age.filter(|_| before.max_age == after.max_age),
+            when_behind: self.when_behind.filter(|_| before.when_behind == after.when_behind),
+            ttl: self.ttl.filter(|_| before.ttl == after.ttl),
+        }
     }
 
     /// The greatest age of events, if it is limited.

@@ -111,7 +111,7 @@ impl Stream {
 async fn prepare(part: &Stream, policy: Policy) -> Result<()> {
     let shared = &part.shared;
     let attempt = || async {
-        shared.name_policy(policy).await?;
+        shared.name_policy(policy, true).await?;
         let was_read = shared.tracker.reading().at > 0;
         if was_read { Ok(()) } else { shared.ask().await.map(drop) }
     };

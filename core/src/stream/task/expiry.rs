@@ -1,7 +1,9 @@
-//! Events that pass the stream's `max_age` before the program gets them. The group is done with them, and the sink reports a gap.
+//! Events that pass the stream's `max_age` before the program gets them. With `when_behind=skip`, the group is done with them, and the
+//! sink reports a gap. Otherwise they wait for the group.
 
 use ponos_model::error::Result;
 use ponos_model::stream::group::Place;
+use ponos_model::stream::log::WhenBehind;
 
 use super::claim::Claim;
 use super::{Task, Turn};
@@ -10,7 +12,7 @@ impl Task {
     /// The age at which this group loses an event.
     fn max_age_ms(&self) -> Option<u64> {
         let policy = self.shared.tracker.reading().record.policy;
-        policy.max_age_ms().filter(|_| policy.expires_unsettled())
+        policy.max_age_ms().filter(|_| policy.when_behind == Some(WhenBehind::Skip))
     }
 
     /// The time before which this group has lost its events, given the time of its oldest one.
@@ -43,7 +45,15 @@ impl Task {
     }
 
     pub(super) async fn expire_claimed(&self, claim: &mut Claim) -> Result<()> {
-        let oldest = self.max_age_ms().and_then(|_| claim.events.iter().map(|(.., event)| event.at).min());
+        let oldest = || claim.events.iter().map(|(.., event)| event.at).min();
+        if self
+            .shared
+            .known_expired_before()
+            .is_some_and(|expired_before| oldest().is_some_and(|at| at < expired_before))
+        {
+            self.shared.warn_of_kept_events();
+        }
+        let oldest = self.max_age_ms().and_then(|_| oldest());
         let expired_before = self.expired_before(oldest).await?;
         if expired_before > 0 {
             let expired = claim.events.extract_if(.., |(.., event)| event.at < expired_before);

@@ -29,8 +29,6 @@ local renewed = false
 local head_end = meta and string.sub(meta, 89) or ARGV[2]
 -- Absent for a stream without settings. Unless the script sets `needs_policy`, also for one that has only limits.
 local policy
--- Whether events go at their age although a group has not settled them.
-local expires_unsettled = false
 if not meta or head_end ~= ARGV[2] or string.byte(meta, 65) ~= 0 then
   local refusal, policy_at
 --#include stream/head.lua

@@ -29,7 +29,6 @@ local first_fitting = search(function(_, before) return total - before <= max_by
 -- An entry that is larger than the limit stays while it is the last one, as after a publish.
 first_fitting = math.min(first_fitting, entry_at(last) or first_fitting)
 cut_at(math.min(math.max(first_young, first_fitting, last - max_len + 1), most))
-if expires_unsettled then cut_at(first_young) end
 local _, oldest_at, before = entry_at(cut)
 base = before or (cut > last and total or base)
 trim()

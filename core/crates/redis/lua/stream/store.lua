@@ -110,8 +110,7 @@ local function trim()
     if not mark then break end
     local first, before, at = struct.unpack('>I8I8I8', mark)
     local over = first <= target or (total - base > max_bytes and not is_unmarked) or at < oldest
-    local has_expired = at < oldest and expires_unsettled
-    if not over or (first > most and not has_expired) then break end
+    if not over or first > most then break end
     target, base = math.max(target, first), math.max(base, before)
     redis.call('LPOP', marks)
   end

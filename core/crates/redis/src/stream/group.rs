@@ -129,6 +129,8 @@ impl RedisGroup {
     /// Reads the group again; `None` if it is gone.
     async fn read(&self) -> Result<Option<VersionedGroup>> {
         self.heartbeat.check_stream(self.stream)?;
+        // A late change could give this consumer events of which it never learns.
+        self.link.raise_fence(&self.keys.names).await?;
         let reading = read_group(&self.link, &self.keys, self.owned, Some(self.generation));
         let (state, has_ended) = tokio::join!(biased; reading, self.has_life_ended());
         if has_ended? {

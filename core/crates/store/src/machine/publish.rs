@@ -356,8 +356,7 @@ impl Writer<'_, '_> {
         let first = self.stream.first();
         let Some(batch) = self.stream.batch_at(self.tx, first)? else { return Ok(false) };
         let is_too_old = keep.max_age > 0 && batch.head.at < self.tx.now.saturating_sub(keep.max_age);
-        let has_expired = is_too_old && self.policy.record.policy.expires_unsettled();
-        let waits_for_groups = keep.when_behind != WhenBehind::Skip && !has_expired;
+        let waits_for_groups = keep.when_behind != WhenBehind::Skip;
         for (seq, size) in batch.sizes().skip_while(|(seq, _)| *seq < first) {
             let is_surplus = is_too_old || is_too_large(&self.stream);
             if !is_surplus || (waits_for_groups && self.floor(seq)? < seq) {
