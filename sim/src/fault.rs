@@ -7,6 +7,8 @@ use ponos_test_support::Chance;
 pub const REJOIN: u64 = 3_000;
 /// How many milliseconds after a move all nodes know of it.
 pub(crate) const GOSSIP: u64 = 500;
+/// How many milliseconds a proxy waits for each line that it is to hold back: a client reconnects and calls within this time.
+pub(crate) const HOLD_PER_LINE: u64 = 1_500;
 
 /// Something that goes wrong at a time. Among several servers, "the server" is the primary of the players' scope.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,6 +25,15 @@ pub enum Fault {
         up: bool,
         /// How many bytes arrive.
         bytes: usize,
+    },
+    /// A proxy holds a client's next call of a script back, and cuts its line. The same happens to its next lines.
+    Hold {
+        /// Whose calls.
+        client: usize,
+        /// How many lines are lost.
+        lines: u32,
+        /// After how many milliseconds the server gets each call.
+        time: u64,
     },
     /// Nothing passes on lines of a client for so long, and nobody is told.
     Silence(usize, Which, u64),
@@ -161,6 +172,7 @@ impl Fault {
         match self {
             Self::Cut(client, _)
             | Self::Break { client, .. }
+            | Self::Hold { client, .. }
             | Self::Silence(client, ..)
             | Self::Weather(client, ..) => Some(*client),
             _ => None,
@@ -177,6 +189,7 @@ impl Fault {
             | Self::Stale(_, time)
             | Self::Stranger(_, time)
             | Self::Freeze(time) => *time,
+            Self::Hold { lines, time, .. } => *lines as u64 * HOLD_PER_LINE + *time,
             Self::Failover(failover) => failover.length(),
             Self::Move(_, time) => *time + GOSSIP,
             _ => 0,

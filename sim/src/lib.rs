@@ -14,6 +14,7 @@ mod invariants;
 pub mod net;
 mod order;
 mod player;
+mod proxy;
 mod pulse;
 pub mod redis;
 pub mod ring;

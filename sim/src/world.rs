@@ -11,9 +11,10 @@ use foldhash::fast::FixedState;
 use tokio::time::Sleep;
 
 use crate::deployment::{Deployment, USUAL_LAG};
-use crate::fault::{Cause, Fault, Trouble, Which};
+use crate::fault::{Cause, Fault, HOLD_PER_LINE, Trouble, Which};
 use crate::net::{self, Event, LineId, Net, Way, Weather};
 use crate::player::SCOPE;
+use crate::proxy::{HeldCalls, Proxy};
 use crate::pulse::Pulse;
 use crate::redis::{Asked, ClientId, Server, Snapshot};
 use crate::topology::{STRANGER, Topology};
@@ -23,6 +24,9 @@ pub(crate) const CLOCK: &str = "ponos:clock";
 
 /// A jump of the server's clock by no more than this is over before anything that waits for it is late.
 const SMALL_JUMP: u64 = 5_000;
+
+/// For how many milliseconds the proxy takes more bytes from a line before it cuts it.
+const DROP_DELAY: u64 = 5;
 
 /// With so many commands in one second something asks without end.
 const ENDLESS: u64 = 20_000;
@@ -38,6 +42,10 @@ enum Planned {
     /// What a later restart will find is saved.
     Saves(usize),
     Restarts(usize),
+    /// The proxy cuts a line that it holds back.
+    Drops(LineId),
+    /// The server gets what that line has sent.
+    Delivers(LineId),
     /// All trouble ends.
     Calms,
 }
@@ -47,6 +55,7 @@ enum Planned {
 pub(crate) struct World {
     servers: Deployment,
     net: Net,
+    proxy: Proxy,
     /// The lines of the connections, by the number of the server and its number for them.
     sockets: BTreeMap<(usize, ClientId), LineId>,
     plan: BTreeMap<(u64, usize), Planned>,
@@ -80,6 +89,7 @@ impl World {
         let mut world = Self {
             servers: Deployment::new(topology),
             net,
+            proxy: Proxy::default(),
             sockets: BTreeMap::new(),
             plan: BTreeMap::new(),
             saved: BTreeMap::new(),
@@ -145,6 +155,7 @@ impl World {
             | Fault::Trouble(_, time)
             | Fault::Stranger(_, time)
             | Fault::Lag(_, time) => Some(at + time),
+            Fault::Hold { lines, .. } => Some(at + u64::from(lines) * HOLD_PER_LINE),
             _ => None,
         };
         if let Some(until) = until {
@@ -205,7 +216,9 @@ impl World {
             Event::Connects(id) => self.connects(id),
             Event::Arrives(id, Way::Up, bytes) => {
                 self.note(now, &(id, &bytes));
-                self.serve(id, &bytes, now);
+                if !self.hold_back(id, &bytes, now) {
+                    self.serve(id, &bytes, now);
+                }
                 self.requests.push_back((id, bytes));
                 if self.requests.len() > LAST {
                     self.requests.pop_front();
@@ -251,6 +264,35 @@ impl World {
             line.wake();
             self.sockets.insert((line.server, socket), id);
         }
+    }
+
+    /// Gives bytes to the proxy if it holds their line back, and returns whether it does.
+    fn hold_back(&mut self, id: LineId, bytes: &Bytes, now: u64) -> bool {
+        if let Some(held) = self.proxy.held.get_mut(&id) {
+            held.bytes.push(bytes.clone());
+            return true;
+        }
+        let mut state = self.net.lock();
+        let Some(line) = state.lines.get_mut(&id).filter(|line| !line.cut) else { return false };
+        let Some(socket) = line.socket else { return false };
+        let Some(time) = self.proxy.strikes(line.client, bytes) else { return false };
+        // From here on, the end of the line does not end the server's connection.
+        line.socket = None;
+        self.sockets.remove(&(line.server, socket));
+        self.proxy.held.insert(id, HeldCalls { server: line.server, socket, bytes: vec![bytes.clone()] });
+        // Counted from the end, so that no planned fault has the same number.
+        let number = usize::MAX - id as usize;
+        self.plan.insert((now + DROP_DELAY, number), Planned::Drops(id));
+        self.plan.insert((now + DROP_DELAY + time.max(1), number), Planned::Delivers(id));
+        true
+    }
+
+    fn deliver(&mut self, id: LineId, now: u64) {
+        let Some(held) = self.proxy.held.remove(&id) else { return };
+        let clock = self.servers.clock(now);
+        let server = self.servers.server(held.server);
+        server.receive(held.socket, &held.bytes.concat(), clock);
+        server.leave(held.socket);
     }
 
     fn serve(&mut self, id: LineId, bytes: &[u8], now: u64) {
@@ -329,7 +371,8 @@ impl World {
 
     /// Ends all trouble that is not over yet.
     fn calm(&mut self) {
-        self.plan.clear();
+        self.plan.retain(|_, planned| matches!(planned, Planned::Drops(_) | Planned::Delivers(_)));
+        self.proxy.calm();
         self.reused.clear();
         self.servers.calm();
         let mut state = self.net.lock();
@@ -341,6 +384,8 @@ impl World {
     fn do_planned(&mut self, planned: Planned, now: u64) {
         match planned {
             Planned::Calms => self.calm(),
+            Planned::Drops(id) => self.net.lock().cut(id),
+            Planned::Delivers(id) => self.deliver(id, now),
             Planned::Begins(fault) => self.begin(fault, now),
             Planned::Ends(fault) => self.end(&fault),
             Planned::Saves(number) => {
@@ -361,6 +406,7 @@ impl World {
     }
 
     fn cut_lines_of(&mut self, server: usize) {
+        self.proxy.held.retain(|_, held| held.server != server);
         for (_, id) in self.sockets.extract_if(.., |(other, _), _| *other == server) {
             self.net.lock().cut(id);
         }
@@ -389,6 +435,7 @@ impl World {
                     }
                 }
             }
+            Fault::Hold { client, lines, time } => self.proxy.plan(client, lines, time),
             Fault::Silence(client, which, _) => {
                 for id in self.lines(client, which) {
                     if let Some(line) = self.net.lock().lines.get_mut(&id) {
@@ -439,6 +486,7 @@ impl World {
                 let lines = self.lines(*client, Which::All);
                 lines.into_iter().for_each(|id| self.net.lock().release(id));
             }
+            Fault::Hold { client, .. } => self.proxy.plan(*client, 0, 0),
             Fault::Weather(client, ..) => self.net.lock().weather[*client] = Weather::default(),
             Fault::Trouble(trouble, _) => {
                 self.servers.nodes.iter().for_each(|node| Self::trouble(&node.server, *trouble, false));

@@ -7,6 +7,7 @@ mod durable;
 mod failover;
 mod handlers;
 mod idle;
+mod late_writes;
 mod lifetimes;
 mod pool_parts;
 mod reports;

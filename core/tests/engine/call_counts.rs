@@ -54,25 +54,25 @@ fn assert_at_most(allocations: u64, most: u64) {
 }
 
 #[test]
-fn a_set_is_one_script_of_four_commands() -> Result<()> {
+fn a_set_is_one_script_of_five_commands() -> Result<()> {
     let runtime = runtime();
     let server = RedisServer::start();
     let client = runtime.block_on(Ponos::open(&patient(&server.url())))?;
     let map = runtime.block_on(client.map("m"))?;
     let set = async || map.set("key", VALUE).await;
-    assert_eq!(commands(&runtime, &server, &set), "evalsha hmget hset publish xadd");
+    assert_eq!(commands(&runtime, &server, &set), "evalsha hget hmget hset publish xadd");
     assert_at_most(allocations(&runtime, &set), 19);
     Ok(())
 }
 
 #[test]
-fn a_publish_is_one_script_of_four_commands() -> Result<()> {
+fn a_publish_is_one_script_of_five_commands() -> Result<()> {
     let runtime = runtime();
     let server = RedisServer::start();
     let client = runtime.block_on(Ponos::open(&patient(&server.url())))?;
     let stream = runtime.block_on(client.stream("s"))?;
     let publish = async || stream.publish("topic", VALUE).await;
-    assert_eq!(commands(&runtime, &server, &publish), "evalsha hget hset publish xadd");
+    assert_eq!(commands(&runtime, &server, &publish), "evalsha hget hget hset publish xadd");
     assert_at_most(allocations(&runtime, &publish), 14);
     Ok(())
 }
@@ -84,7 +84,7 @@ fn a_publish_at_the_retention_limit_only_adds_a_read_of_the_groups_and_a_trim() 
     let client = runtime.block_on(Ponos::open(&patient(&server.url())))?;
     let stream = runtime.block_on(client.stream_with("s", StreamOptions::default().max_len(1)))?;
     let publish = async || stream.publish("topic", VALUE).await;
-    assert_eq!(commands(&runtime, &server, &publish), "evalsha hget hgetall hset publish xadd xtrim");
+    assert_eq!(commands(&runtime, &server, &publish), "evalsha hget hget hgetall hset publish xadd xtrim");
     Ok(())
 }
 
@@ -99,8 +99,8 @@ fn a_task_of_an_idle_pool_is_three_scripts_however_many_workers_wait() -> Result
     let run_task = async || pool.enqueue("kind", VALUE).await?.result().await;
     let commands = commands(&runtime, &server, &run_task);
     assert_eq!(commands.matches("evalsha").count(), 3, "{commands}");
-    // The scripts and their commands are 41. The wait for the result reads too, and so may a worker on standby.
-    assert!(commands.split(' ').count() <= 45, "{commands}");
+    // The scripts and their commands are 44. The wait for the result reads too, and so may a worker on standby.
+    assert!(commands.split(' ').count() <= 48, "{commands}");
     Ok(())
 }
 
@@ -111,7 +111,7 @@ fn an_enqueue_is_one_script_on_its_fast_path() -> Result<()> {
     let client = runtime.block_on(Ponos::open(&patient(&server.url())))?;
     let pool = runtime.block_on(client.pool("p"))?;
     let enqueue = async || pool.enqueue("kind", VALUE).await;
-    let wanted = "evalsha exists hget hmget hmget hset hset zadd zrangebylex";
+    let wanted = "evalsha exists hget hget hmget hmget hset hset zadd zrangebylex";
     assert_eq!(commands(&runtime, &server, &enqueue), wanted);
     assert_at_most(allocations(&runtime, &enqueue), 32);
     Ok(())

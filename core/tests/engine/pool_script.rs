@@ -42,7 +42,8 @@ impl Script {
     ) -> redis::RedisResult<(Vec<Reply>, OnChannels<Notice>)> {
         let encoded: Vec<_> = commands.iter().map(|command| command.encode().to_vec()).collect();
         let mut calls = redis::pipe();
-        calls.cmd("EVALSHA").arg(&self.hash).arg(KEYS.len()).arg(&KEYS).arg("e").arg(now).arg(encoded).arg(0);
+        calls.cmd("EVALSHA").arg(&self.hash).arg(KEYS.len()).arg(&KEYS).arg("e").arg(now).arg(encoded);
+        calls.arg("").arg(0).arg(0); // no fence, and no run
         calls.cmd("LRANGE").arg("notices").arg(0).arg(-1).cmd("DEL").arg("notices").ignore();
         let (replies, published): (Vec<Vec<u8>>, OnChannels<Vec<u8>>) = calls.query(&mut self.connection)?;
         let mut notices = Vec::new();

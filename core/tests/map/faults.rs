@@ -167,21 +167,6 @@ async fn a_lost_answer_does_not_count_twice() -> Result<()> {
     Ok(())
 }
 
-/// What is still on its way on a connection that was given up must not come after it was sent again on the next.
-#[tokio::test]
-async fn a_new_connection_ends_the_one_before_at_the_server() -> Result<()> {
-    let server = RedisServer::start();
-    let proxy = Proxy::start(server.port()).await;
-    let (client, map) = map(&proxy.url()).await?;
-    proxy.cut();
-    soon("a set", async { while map.set("k", "v").await.is_err() {} }).await;
-    let stats = server.command(&["INFO", "commandstats"]);
-    let kills = stats.lines().find(|line| line.starts_with("cmdstat_client|kill:calls=1,"));
-    assert!(kills.is_some_and(|line| line.contains("failed_calls=0")), "{stats}");
-    client.close().await;
-    Ok(())
-}
-
 /// The server is killed and comes back empty: told as a new generation, and writes go on.
 #[tokio::test]
 #[ignore = "make ci: it kills a process"]

@@ -170,7 +170,6 @@ impl Server {
                 self.scripts.forget();
                 return Ok(Reply::OK);
             }
-            "client|kill" => return self.hang_up(id, words),
             _ => {}
         }
         let store = self.store.borrow();
@@ -191,28 +190,10 @@ impl Server {
                 client.database = place.ok_or_else(|| Reply::error("ERR DB index is out of range"))?;
                 Reply::OK
             }
-            "client|id" => Reply::Int(client.id as i64),
-            "client|setname" => Reply::OK,
             "asking" => store.cluster().map(|_| Reply::OK)?,
             "acl|whoami" => Reply::bulk(client.user.clone().unwrap_or_default()),
             other => return Err(Reply::error(format!("ERR unknown command '{other}'"))),
         })
-    }
-
-    /// Ends another's connection, by its number only.
-    fn hang_up(&mut self, id: ClientId, words: &[Bytes]) -> Result<Reply, Reply> {
-        let [_, _, by, number] = words else { return Err(Reply::error("ERR syntax error")) };
-        if !by.eq_ignore_ascii_case(b"ID") {
-            return Err(Reply::error("ERR syntax error"));
-        }
-        let number = super::commands::integer(number).and_then(|number| ClientId::try_from(number).ok());
-        let number = number.filter(|number| *number > 0);
-        let number = number.ok_or_else(|| Reply::error("ERR client-id should be greater than 0"))?;
-        let there = number != id && self.clients.contains_key(&number);
-        if there {
-            self.leave(number);
-        }
-        Ok(Reply::flag(there))
     }
 
     fn evaluate(&mut self, id: ClientId, with_text: bool, words: &[Bytes]) -> Result<Reply, Reply> {

@@ -129,7 +129,7 @@ pub(crate) fn all() -> impl Iterator<Item = &'static Command> {
 /// No command's first word has more letters.
 const LONGEST: usize = 32;
 
-const CONTAINERS: &[&str] = &["acl", "client", "cluster", "command", "config", "script", "xinfo"];
+const CONTAINERS: &[&str] = &["acl", "cluster", "command", "config", "script", "xinfo"];
 
 type Index = HashMap<&'static str, usize, FixedState>;
 

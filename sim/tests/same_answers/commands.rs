@@ -78,8 +78,6 @@ const FORMS: &[&str] = &[
     "NOPE k k i",
     "XINFO NOPE k",
     "SELECT 99",
-    "CLIENT KILL ID 0",
-    "CLIENT KILL ID 999999",
 ];
 
 /// One of them: a key of the type that a command is for, mostly, and any values.

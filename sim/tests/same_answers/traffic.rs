@@ -100,8 +100,8 @@ impl Scripts {
                     commands.extend(sabotage(&asked, chance));
                 }
                 // Their texts are known; and what is about a connection is tested elsewhere.
-                b"EVAL" | b"CLIENT" | b"HELLO" | b"AUTH" | b"SELECT" | b"SUBSCRIBE" | b"UNSUBSCRIBE"
-                | b"INFO" | b"TIME" => continue,
+                b"EVAL" | b"HELLO" | b"AUTH" | b"SELECT" | b"SUBSCRIBE" | b"UNSUBSCRIBE" | b"INFO"
+                | b"TIME" => continue,
                 _ => {}
             }
             commands.push(asked);

@@ -14,6 +14,23 @@ if server_run == 'packed' then
   end
   server_run = table.remove(ARGV)
 end
+
+do
+  local count = #ARGV
+  local fence, signed_epoch = ARGV[count - 1], ARGV[count]
+  ARGV[count], ARGV[count - 1] = nil, nil
+  if fence ~= '' then
+    local stored = redis.pcall('HGET', fence, '')
+    if stored or signed_epoch ~= '0' then
+      local lowest, epoch = tonumber(stored) or 0, tonumber(signed_epoch)
+      if math.abs(epoch) < lowest then return redis.error_reply('PONOSLATE the client has sent a later write') end
+      if -epoch > lowest then
+        redis.pcall('HSET', fence, '', -epoch)
+        redis.pcall('PEXPIRE', fence, '86400000')
+      end
+    end
+  end
+end
 --@pool/destroy.lua:5
 local history = redis.pcall('HGET', KEYS[1], '#')
 if type(history) == 'string' and #history >= 24 then

@@ -14,6 +14,23 @@ if server_run == 'packed' then
   end
   server_run = table.remove(ARGV)
 end
+
+do
+  local count = #ARGV
+  local fence, signed_epoch = ARGV[count - 1], ARGV[count]
+  ARGV[count], ARGV[count - 1] = nil, nil
+  if fence ~= '' then
+    local stored = redis.pcall('HGET', fence, '')
+    if stored or signed_epoch ~= '0' then
+      local lowest, epoch = tonumber(stored) or 0, tonumber(signed_epoch)
+      if math.abs(epoch) < lowest then return redis.error_reply('PONOSLATE the client has sent a later write') end
+      if -epoch > lowest then
+        redis.pcall('HSET', fence, '', -epoch)
+        redis.pcall('PEXPIRE', fence, '86400000')
+      end
+    end
+  end
+end
 --@stream/publish.lua:10
 local needs_policy = false
 --@stream/begin.lua:16
@@ -33,8 +50,6 @@ local renewed = false
 local head_end = meta and string.sub(meta, 89) or ARGV[2]
 
 local policy
-
-local expires_unsettled = false
 if not meta or head_end ~= ARGV[2] or string.byte(meta, 65) ~= 0 then
   local refusal, policy_at
 --@head.lua:4
@@ -66,7 +81,7 @@ local is_outdated = #head > 64 and #head <= 128 and string.byte(head) == 0 and s
   if is_outdated then return 'PONOSOUTDATED' end
   return check_head(head, 88, wanted)
 end
---@stream/begin.lua:37
+--@stream/begin.lua:35
   if meta then refusal, policy_at = check_stream(meta, ARGV[2]) end
   if refusal then return redis.error_reply(refusal) end
   if policy_at and not needs_policy then
@@ -134,15 +149,14 @@ function policy.note_write(number, at)
   end
   head_end = string.sub(head_end, 1, policy_at - 1) .. record .. string.sub(head_end, policy_at + #record)
 end
---@stream/begin.lua:49
+--@stream/begin.lua:47
   end
 --@stream/limits.lua:2
 if policy.max_len > 0 then max_len = policy.max_len end
 if policy.max_bytes > 0 then max_bytes = policy.max_bytes end
 if policy.max_age > 0 then max_age = policy.max_age < 1125899906842624 and policy.max_age or 0 end
 if policy.when_behind > 0 then slack = policy.when_behind - 1 end
-expires_unsettled = policy.max_age > 0 and (policy.when_behind == 0 or slack == 0)
---@stream/begin.lua:51
+--@stream/begin.lua:49
   if has_only_limits then policy = nil end
 end
 if meta then
@@ -287,8 +301,7 @@ local function trim()
     if not mark then break end
     local first, before, at = struct.unpack('>I8I8I8', mark)
     local over = first <= target or (total - base > max_bytes and not is_unmarked) or at < oldest
-    local has_expired = at < oldest and expires_unsettled
-    if not over or (first > most and not has_expired) then break end
+    if not over or first > most then break end
     target, base = math.max(target, first), math.max(base, before)
     redis.call('LPOP', marks)
   end
@@ -320,7 +333,7 @@ elseif #events > 1024 then
 else
   redis.pcall('PUBLISH', ARGV[1], head .. events)
 end
---@stream/store.lua:138
+--@stream/store.lua:137
 end
 --@stream/publish.lua:13
 catch_up()

@@ -1,5 +1,5 @@
--- The beginning of every script. The last argument is the server's run, unless the call had too many words for one command.
--- Then it is the word 'packed', behind the keys that are not declared and all arguments: see script.rs.
+-- The beginning of every script. The last arguments are the key of the caller's fence or '', its epoch, and the server's run.
+-- A call with too many words for one command ends with the keys that are not declared, all arguments, and 'packed': see script.rs.
 local server_run = table.remove(ARGV)
 if server_run == 'packed' then
   local read = struct.unpack
@@ -13,4 +13,21 @@ if server_run == 'packed' then
     end
   end
   server_run = table.remove(ARGV)
+end
+-- Refuses a write that its client has given up: see connection/fence.rs. An epoch below 0 also raises the fence.
+do
+  local count = #ARGV
+  local fence, signed_epoch = ARGV[count - 1], ARGV[count]
+  ARGV[count], ARGV[count - 1] = nil, nil
+  if fence ~= '' then
+    local stored = redis.pcall('HGET', fence, '')
+    if stored or signed_epoch ~= '0' then
+      local lowest, epoch = tonumber(stored) or 0, tonumber(signed_epoch)
+      if math.abs(epoch) < lowest then return redis.error_reply('PONOSLATE the client has sent a later write') end
+      if -epoch > lowest then
+        redis.pcall('HSET', fence, '', -epoch)
+        redis.pcall('PEXPIRE', fence, '<FENCE_MS>')
+      end
+    end
+  end
 end

@@ -76,6 +76,7 @@ const CLASSES: &[Class] = {
         class("OOM", Limited, Stay, "the server is full"),
         class("WRONGTYPE", Invalid, Stay, "a key of this name holds something else"),
         class("PONOSCODEC", Invalid, Stay, "open it with the codec that it was created with"),
+        class("PONOSLATE", Unavailable, Stay, "the call was overtaken by a later one"),
         class("DENIED", Invalid, Reconnect, "the server is in protected mode"),
         class("NOPROTO", Invalid, Reconnect, "the server is too old: ponos needs Redis 7.0"),
         class("MOVED", Unavailable, Stay, "another node of the cluster has the scope"),
@@ -118,11 +119,18 @@ impl Refusal {
         self.class().is_some_and(|class| class.then == Then::Reconnect)
     }
 
-    /// Whether a failover, or the end of a slot's move, takes its cause away.
+    /// Whether it comes only while a primary, a connection or the owner of a slot is being replaced.
     pub(super) fn is_about_topology(&self) -> bool {
         matches!(
             self.code(),
-            "MOVED" | "ASK" | "TRYAGAIN" | "CLUSTERDOWN" | "READONLY" | "MASTERDOWN" | "LOADING"
+            "MOVED"
+                | "ASK"
+                | "TRYAGAIN"
+                | "CLUSTERDOWN"
+                | "READONLY"
+                | "MASTERDOWN"
+                | "LOADING"
+                | "PONOSLATE"
         )
     }
 
@@ -214,6 +222,13 @@ impl Failure {
 /// The refusal behind an error, if the server has answered at all.
 pub(super) fn refusal(error: &Error) -> Option<&Refusal> {
     std::error::Error::source(error)?.downcast_ref()
+}
+
+/// Whether the call of a script may still reach the server: its connection is lost, or a proxy has answered in the server's place.
+pub(super) fn may_arrive_later(error: &Error) -> bool {
+    let is_of_server =
+        refusal(error).is_some_and(|refusal| refusal.is_of_script() || refusal.stopped_a_script());
+    error.maybe_applied() && !is_of_server && !error.has_code(ErrorCode::Unconfirmed)
 }
 
 /// Whether a command has failed because its key has another type.

@@ -26,3 +26,6 @@ pub(crate) const TOMBSTONE_MS: u64 = 3_600_000;
 
 /// The same for an object that has expired, if it had that time to live from its first write on. Its writers know the deadline.
 pub(crate) const EXPECTED_TOMBSTONE_MS: u64 = 10_000;
+
+/// How long a client's fence refuses its late writes.
+pub(crate) const FENCE_MS: u64 = 86_400_000;

@@ -3,7 +3,7 @@
 //! A map is three names in one hash slot: a hash of entries (each with its revision), a capped stream of changes
 //! whose ids are `generation-revision`, and a channel. One script call decides and applies a batch of writes,
 //! appends it to the log and publishes it. Replicas subscribe to the channel, and repair what they missed from the log.
-//! No `KEYS`, no `CONFIG`: a user with `~prefix* &prefix* +@all -@dangerous +info +client|kill` is enough.
+//! No `KEYS`, `CONFIG` or `CLIENT`: a user with `~prefix* &prefix* +@all -@dangerous +info` is enough.
 //!
 //! [`connection`] keeps two connections to each primary, which all calls of a client share, and hands out what the server publishes. `batcher`
 //! joins requests for one object into one call; `map` and `stream` say what such a call carries and what its answer means;

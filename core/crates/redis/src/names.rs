@@ -140,7 +140,24 @@ pub(super) fn tombstone(head: &[u8]) -> Vec<u8> {
     [head, b"-"].concat()
 }
 
-/// Whether a key, without its prefix and scope, stands for an object that does not exist: a [`tombstone`], or the declaration of
+/// The hash that has a client's [fence](crate::connection::fence) for the object with this first key. `None` for other keys.
+///
+/// It begins with the object's name, so the rights for the object cover it. It ends as a [`tombstone`] does, so that the exports of
+/// all releases leave it out.
+pub(super) fn fence(head: &[u8], client: &str) -> Option<FenceKey> {
+    let (_, key) = str::from_utf8(head).ok()?.split_once("}:")?;
+    let (_, part) = key.rsplit_once(':').filter(|_| is_head(key))?;
+    let mut fence = FenceKey::from_slice(head);
+    for piece in [":fence-", client, ":", part, "-"] {
+        fence.extend_from_slice(piece.as_bytes());
+    }
+    Some(fence)
+}
+
+/// Each write needs one, so it is on the stack unless the name is long.
+pub(super) type FenceKey = smallvec::SmallVec<[u8; 96]>;
+
+/// Whether a key, without its prefix and scope, is no data of an object: a [`tombstone`], a [`fence`], or the declaration of
 /// `lua/policy.lua`.
 pub(super) fn is_placeholder(key: &str) -> bool {
     key.strip_suffix(['-', '+']).is_some_and(is_head)

@@ -6,6 +6,7 @@ use ponos_model::error::Error;
 
 use super::answers;
 use super::args::Args;
+use super::connection::fence::Fence;
 use super::constants::LINE_MARKER;
 
 /// A script, as it is for single servers and for the nodes of a cluster.
@@ -41,6 +42,8 @@ pub(super) struct Target<'a> {
     /// In a cluster, a key of the slot that never exists. With it among its keys, a script is refused as a whole while the slot
     /// moves. Without it, the script would stop half way, at the first key that it creates.
     pub(super) guard: Option<&'a [u8]>,
+    /// For a write that must not be applied after its retry.
+    pub(super) fence: Option<&'a Fence>,
 }
 
 /// The most keys and arguments of one command. ElastiCache Serverless takes 3,999, and a script has a few of its own.
@@ -74,6 +77,8 @@ scripts! {
     PROBE = Always None, "probe.lua";
     /// Gives a barrier something to wait for.
     MARKER = Always Volatile, "marker.lua";
+    /// Shuts out the late writes of the caller.
+    RAISE_FENCE = Always Durable, "raise_fence.lua";
     /// Applies writes.
     WRITE = Roomy Durable, "map.write.lua";
     /// Applies writes that only take something away.
@@ -190,32 +195,48 @@ impl Script {
 
     /// The whole call of it, for a server that knows it or for one that does not.
     pub(super) fn command(&self, known: bool, target: Target<'_>, keys: &[Vec<u8>], args: &Args) -> Vec<u8> {
-        let mut digits = itoa::Buffer::new();
-        let run = digits.format(target.run);
+        let (mut run_digits, mut epoch_digits) = (itoa::Buffer::new(), itoa::Buffer::new());
+        let run = run_digits.format(target.run).as_bytes();
+        let fence_key = target.fence.map_or(&[][..], |fence| &fence.key);
+        let epoch = epoch_digits.format(target.fence.map_or(0, signed_epoch)).as_bytes();
+        let for_prelude = [fence_key, epoch, run];
         if keys.len() + args.len() <= MOST_WORDS {
-            return self.call(known, target, keys, args, run);
+            return self.call(known, target, keys, args, &for_prelude);
         }
         // A server allows keys that are not declared, if they are in the slot of the others.
         let (declared, others) = keys.split_at(keys.len().min(MOST_WORDS));
         let mut packed = Args::default();
         packed.push_list(others.iter().map(Vec::as_slice));
-        packed.push_list(args.iter().chain([run.as_bytes()]));
-        self.call(known, target, declared, &packed, "packed")
+        packed.push_list(args.iter().chain(for_prelude));
+        self.call(known, target, declared, &packed, &[b"packed"])
     }
 
-    fn call(&self, known: bool, target: Target<'_>, keys: &[Vec<u8>], args: &Args, last: &str) -> Vec<u8> {
+    fn call(
+        &self,
+        known: bool,
+        target: Target<'_>,
+        keys: &[Vec<u8>],
+        args: &Args,
+        last: &[&[u8]],
+    ) -> Vec<u8> {
         let Text { text, sha } = if target.guard.is_some() { self.sharded() } else { &self.plain };
         let (name, script) = if known { ("EVALSHA", sha) } else { ("EVAL", text) };
         let count = keys.len() + usize::from(target.guard.is_some());
-        let mut command = Args::command(4 + count + args.len(), args);
+        let mut command = Args::command(3 + count + args.len() + last.len(), args);
         command.push(name);
         command.push(script);
         command.push_number(count);
         keys.iter().map(Vec::as_slice).chain(target.guard).for_each(|key| command.push(key));
         command.append(args);
-        command.push(last);
+        last.iter().for_each(|word| command.push(word));
         command.into_bytes()
     }
+}
+
+/// The sign tells `lua/prelude.lua` whether to raise the fence. One more argument would cost each call half a microsecond.
+const fn signed_epoch(fence: &Fence) -> i64 {
+    let epoch = fence.epoch.cast_signed();
+    if fence.must_rise { -epoch } else { epoch }
 }
 
 impl Text {

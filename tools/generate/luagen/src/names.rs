@@ -34,7 +34,7 @@ impl Names {
     pub(crate) fn of_all_scripts() -> Self {
         let numbers = [
             numbers!("", constants: MAX_PUBLISHED_BYTES MAX_UNPACKED_VALUES),
-            numbers!("", constants: TOMBSTONE_MS EXPECTED_TOMBSTONE_MS),
+            numbers!("", constants: TOMBSTONE_MS EXPECTED_TOMBSTONE_MS FENCE_MS),
             numbers!("", alarm: MAX_ALARMS_PER_CALL),
             numbers!("Policy.", policy: NO_LIMIT_MARKER FIELD_TAG RECORD_BYTES MAX_DECLARATION_MS IDLE_VISIT_MS DEFAULT_LOG_LEN),
             numbers!("Policy.", policy: RELEASES_PER_MAX_AGE),

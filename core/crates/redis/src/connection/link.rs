@@ -28,7 +28,7 @@ use super::session::Session;
 use crate::answers;
 use crate::args::Args;
 use crate::resp::Value;
-use crate::script::{self, Effect, Script, Target};
+use crate::script::{self, Effect, RAISE_FENCE, Script, Target};
 
 /// A packed command that asks nothing.
 const PING: &[u8] = b"*1\r\n$4\r\nPING\r\n";
@@ -233,12 +233,30 @@ impl Link {
             Ok(route) => route,
             Err(error) => return answered(Err(error)),
         };
-        let target =
-            Target { run: route.1.run, guard: self.servers.is_cluster().then_some(&self.spare_key[..]) };
-        let command = call.script.command(call.is_known, target, call.keys, call.args);
         let script = call.script;
-        let answered = move |answer: Result<Value>| answered(answer.map_err(|error| script.locate(error)));
+        // Other scripts read, or write what may be applied twice.
+        let is_fenced = script.effect == Effect::Durable;
+        let fence = is_fenced.then(|| self.servers.fences.for_write(call.keys)).flatten();
+        let guard = self.servers.is_cluster().then_some(&self.spare_key[..]);
+        let target = Target { run: route.1.run, guard, fence: fence.as_ref() };
+        let command = script.command(call.is_known, target, call.keys, call.args);
+        let servers = self.servers.clone();
+        let answered = move |answer: Result<Value>| {
+            if let Some(fence) = fence.filter(|_| answer.as_ref().is_err_and(answers::may_arrive_later)) {
+                servers.fences.note_doubt(fence);
+            }
+            answered(answer.map_err(|error| script.locate(error)));
+        };
         self.transmit(route, script.effect, news_first.then_some(PING), &command, answered);
+    }
+
+    /// Sees to it that no write in doubt is still applied to the object with these keys. A write does that by itself: this is
+    /// for a caller that reads what became of one.
+    pub(crate) async fn raise_fence(&self, keys: &[Vec<u8>]) -> Result<()> {
+        if self.servers.fences.for_write(keys).is_some_and(|fence| fence.must_rise) {
+            Box::pin(self.run(&RAISE_FENCE, keys, &Args::default())).await?;
+        }
+        Ok(())
     }
 
     /// Sends a packed command, maybe behind one whose answer nobody wants.

@@ -4,6 +4,7 @@
 //! A call goes from the `link` of its scope to the `node` that `servers` names, and over that node's `session` to a `mux`, which
 //! writes it to the socket. `supervisor` connects again, by the `connector`. `sentinel` and `cluster` follow the primaries.
 //! `subscriptions` keeps channels subscribed, and `pubsub` hands out their messages. `barrier` waits for replicas.
+//! `fence` keeps the writes of a lost connection from arriving after their retries.
 
 mod barrier;
 mod clock;
@@ -13,6 +14,7 @@ mod cluster_view;
 mod connector;
 pub mod dial;
 mod durability;
+pub(super) mod fence;
 pub(super) mod link;
 pub(super) mod login;
 pub(super) mod mux;

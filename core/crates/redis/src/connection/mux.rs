@@ -12,7 +12,6 @@ use std::convert::Infallible;
 use std::io::{ErrorKind, Result};
 use std::pin::{Pin, pin};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
@@ -43,7 +42,6 @@ pub(crate) struct Mux {
     outbox: Mutex<Outbox>,
     writable: Notify,
     dead: watch::Sender<bool>,
-    has_lost_answers: AtomicBool,
     inbox: Inbox,
     /// When something has arrived last: a slow connection lives as long as this rises.
     last_arrival: Mutex<Instant>,
@@ -145,7 +143,6 @@ impl Mux {
             outbox,
             writable,
             dead,
-            has_lost_answers: AtomicBool::new(false),
             inbox: Inbox::new(router),
             last_arrival: Mutex::new(time::now()),
             incoming: Mutex::new(incoming),
@@ -225,11 +222,6 @@ impl Mux {
     /// Ends the connection.
     pub(crate) fn kill(&self) {
         self.dead.send_replace(true);
-    }
-
-    /// Whether it has ended while a call waited for its answer.
-    pub(crate) fn has_lost_answers(&self) -> bool {
-        self.has_lost_answers.load(Ordering::Relaxed)
     }
 
     /// Waits until the connection has ended.
@@ -313,7 +305,6 @@ impl Mux {
         };
         self.inbox.lost();
         for Waiting { answered, .. } in waiting.into_iter().flatten() {
-            self.has_lost_answers.store(true, Ordering::Relaxed);
             answered(Err(why.clone()));
         }
     }

@@ -292,7 +292,8 @@ mod tests {
             for command in calls {
                 let asked = asked.iter().any(|words| words[0] == command.as_bytes());
                 // The migration and the pool do without these if they are refused.
-                let is_optional = command == "PUBSUB" || (command == "HLEN" && script.ends_with("_POOL"));
+                let is_optional = command == "PUBSUB"
+                    || (matches!(command, "HLEN" | "PEXPIRE") && script.ends_with("_POOL"));
                 assert!(asked || is_optional, "{command} of {script}");
             }
         }

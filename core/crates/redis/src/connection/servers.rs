@@ -19,6 +19,7 @@ use tokio::sync::{Notify, watch};
 
 use super::clock::EngineClock;
 use super::connector::Connector;
+use super::fence::Fences;
 use super::login::Login;
 use super::node::{Node, Role, State};
 use super::session::Session;
@@ -54,6 +55,7 @@ pub(crate) struct Servers {
     sentinel_failure: Mutex<Option<Error>>,
     pub(super) is_closed: AtomicBool,
     pub(crate) clock: EngineClock,
+    pub(super) fences: Fences,
     /// What waits for the servers.
     pub(crate) room: Arc<Room>,
     pub(crate) lone_calls: LoneCalls,
@@ -79,6 +81,7 @@ impl Servers {
             sentinel_failure,
             is_closed,
             clock,
+            fences: Fences::new(),
             room,
             lone_calls,
             callers,

@@ -22,8 +22,6 @@ pub(super) struct Hello {
     /// `standalone`, `cluster` or `sentinel`.
     pub(super) mode: String,
     pub(super) is_replica: bool,
-    /// The server's number for this connection, or 0.
-    pub(super) id: i64,
 }
 
 /// Sections of `INFO`; empty if this user may not ask.
@@ -96,9 +94,8 @@ impl Session {
     pub(super) async fn say_hello(&self) -> Result<Hello> {
         let answer = self.ask(redis::cmd("HELLO").arg(3)).await?;
         let word = |name| field(&answer, name).and_then(text).unwrap_or_default().to_owned();
-        let id = if let Some(Value::Int(id)) = field(&answer, "id") { *id } else { 0 };
         let is_replica = matches!(&*word("role"), "replica" | "slave");
-        Ok(Hello { version: word("version"), mode: word("mode"), is_replica, id })
+        Ok(Hello { version: word("version"), mode: word("mode"), is_replica })
     }
 
     /// Asks for lines of `name:value`, such as a section of `INFO`.

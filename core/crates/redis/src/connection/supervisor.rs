@@ -20,7 +20,6 @@ use super::node::{Node, Role, State};
 use super::pause::Pause;
 use super::servers::{Servers, Topology};
 use super::session::Session;
-use crate::answers::Failure;
 use crate::findings::WriteStop;
 
 /// How long a connection may be silent before it is asked whether it lives: what is sent every two seconds comes in time.
@@ -197,9 +196,6 @@ impl Supervisor {
     /// Puts a new connection to use.
     fn take_over(&self, session: &Arc<Session>, before: Option<&Session>) {
         let before = before.filter(|_| self.role == Role::Commands);
-        if let Some(before) = before {
-            close_at_server(before, session);
-        }
         // A host name may lead to another server by now.
         let may_differ = session.run == 0 && before.is_some();
         self.kill_other_if(|other| {
@@ -207,39 +203,6 @@ impl Supervisor {
         });
         self.set(State::Up(session.clone()));
     }
-}
-
-/// A proxy may still hold a write of the `old` connection. If that arrived after its retry, it would be applied twice.
-fn close_at_server(old: &Session, new: &Session) {
-    let knows_runs = old.run != 0 && new.run != 0;
-    if knows_runs && old.run != new.run {
-        return;
-    }
-    let server = old.name.clone();
-    let has_lost_answers = old.mux.has_lost_answers();
-    let warn = move |cause: &str| {
-        if has_lost_answers {
-            ponos_engine::log!(
-                warn,
-                server,
-                cause,
-                "a lost connection cannot be closed at the server, so a write that a proxy has delayed may be applied twice; \
-                 users that write need the rights +info and +client|kill"
-            );
-        }
-    };
-    // After a restart of the server, the same id names a connection of another program.
-    if !knows_runs || old.hello.id == 0 {
-        warn("the server does not tell its run_id, or the id of the connection");
-        return;
-    }
-    let warn_if_refused = move |answer| {
-        if let Err(Failure::Refused(refusal)) = answer {
-            warn(refusal.code());
-        }
-    };
-    let command = redis::cmd("CLIENT").arg("KILL").arg("ID").arg(old.hello.id).get_packed_command();
-    new.mux.send(&command, Box::new(warn_if_refused));
 }
 
 async fn until_dead(session: &Session) -> End {

@@ -1,0 +1,3 @@
+-- Only raises the caller's fence, which the prelude has done.
+
+return 1
