@@ -147,6 +147,11 @@ pub struct KindOptions {
     /// Default: what a worker has stored before.
     #[cfg_attr(apigen, zero_matters)]
     pub on_dead: Option<String>,
+    /// If true, a run after `postpone` is a replay: it gets caught errors again, and adds no task twice. No step begins after a cancel,
+    /// and a closing worker begins none either. If false, each retry runs failed steps again. Default: true with `compensates` or
+    /// `on_dead`, and for a handler that uses a mailbox, a detached child, or the timeout or the pauses of a step or child.
+    #[cfg_attr(apigen, zero_matters)]
+    pub exact_replay: Option<bool>,
 }
 
 /// Options of a resident.
@@ -905,6 +910,7 @@ impl KindOptions {
         (options.retries, options.time_limit) = (self.retries, self.time_limit);
         options.backoff = backoff(self.retry_after, self.retry_after_max)?;
         options.compensates = self.compensates;
+        options.exact_replay = self.exact_replay;
         options.on_dead.clone_from(&self.on_dead);
         options.keep_result = self.keep_result;
         options.keep_checkpoints = self.keep_checkpoints;

@@ -157,7 +157,9 @@ impl Job {
         options: SignalOptions,
     ) -> Result<Vec<String>> {
         // The reader of arguments has checked the time-out, and the language keeps the time.
-        let _ = options;
+        if options.timeout.is_some() {
+            self.0.job()?.note_exact_call();
+        }
         // Programs write the largest number of their language for "without end".
         let retries = retries.map(|retries| u32::try_from(retries).unwrap_or(u32::MAX));
         Ok(match self.0.job()?.begin_once(&name, retries).await? {

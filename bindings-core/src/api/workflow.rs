@@ -62,6 +62,7 @@ impl Job {
         retry_after_max: Option<Duration>,
     ) -> Result<()> {
         let job = self.0.job()?;
+        job.note_exact_call();
         let pauses = match retries {
             Some(_) => backoff(retry_after, retry_after_max),
             None => Err(Error::invalid("the step has a retry policy, but is not retried: give retries too")),

@@ -457,6 +457,8 @@ pub struct KindOptions {
     pub compensates: bool,
     /// The kind of the task that is added for each dead letter. An empty one ends that; without one, what is stored stays.
     pub on_dead: Option<String>,
+    /// Whether every run is a replay: see [`KindOptions::exact_replay()`].
+    pub exact_replay: Option<bool>,
 }
 
 impl KindOptions {
@@ -519,6 +521,17 @@ impl KindOptions {
     #[must_use]
     pub fn on_dead(mut self, kind: impl Into<String>) -> Self {
         self.on_dead = Some(kind.into());
+        self
+    }
+
+    /// With `true`, a run after [`Done::Back`](super::Done::Back) is a replay: it gets caught errors again, and adds no task twice. No step
+    /// begins after a cancel, and a closing worker begins none either. With `false`, each retry runs failed steps again.
+    ///
+    /// By default it is `true` for a kind with `compensates` or `on_dead`, and for a handler that uses a mailbox, a detached child, or the
+    /// timeout or the pauses of a step or child. Other handlers get a warning when the option would make a difference.
+    #[must_use]
+    pub const fn exact_replay(mut self, is_exact: bool) -> Self {
+        self.exact_replay = Some(is_exact);
         self
     }
 

@@ -27,6 +27,7 @@ use super::parents::Parents;
 use super::waiters::Waiters;
 use super::whose::Whose;
 use crate::handle::{ClientContext, Handle, SharedState};
+use crate::warnings::WarnOnce;
 
 /// How long the engine recognises a request after its caller has stopped repeating it.
 const LATE_REQUESTS: u64 = 30_000;
@@ -49,6 +50,7 @@ pub(crate) struct Shared {
     pub(crate) meters: Arc<PoolMeters>,
     chance: time::RandomNumbers,
     pub(super) quarantine: Quarantine,
+    pub(super) warnings: WarnOnce,
     pub(super) role: Role,
 }
 
@@ -97,7 +99,7 @@ impl Shared {
         link: Arc<dyn PoolEngine>,
         waiters: Arc<Waiters>,
     ) -> Self {
-        let ClientContext { engine, timeout, max_value, quarantine, .. } = client.clone();
+        let ClientContext { engine, timeout, max_value, quarantine, warnings, .. } = client.clone();
         Self {
             id,
             options,
@@ -111,6 +113,7 @@ impl Shared {
             meters: Arc::default(),
             chance: time::RandomNumbers::default(),
             quarantine,
+            warnings,
             role: Role::Single,
         }
     }

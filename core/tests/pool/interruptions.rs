@@ -3,7 +3,9 @@
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
-use ponos::pool::{BatchOptions, Done, Handlers, Job, Limit, TaskOptions, TaskState, Whose, WorkOptions};
+use ponos::pool::{
+    BatchOptions, Done, Handlers, Job, KindOptions, Limit, TaskOptions, TaskState, Whose, WorkOptions,
+};
 use ponos::{Bytes, Error, Result};
 use ponos_test_support::Log;
 use tokio::time::{sleep, timeout};
@@ -109,6 +111,10 @@ async fn no_step_begins_after_a_cancel_or_on_a_draining_worker() -> Result<()> {
     cancelled.cancel().await?;
     sleep(MINUTE).await;
     assert_eq!(cancelled.info().await?.state, TaskState::Cancelled);
+    worker.close().await;
+    // Without this option, the last worker of a kind finishes its task.
+    let exact = KindOptions::default().exact_replay(true);
+    let worker = pool.work(effects.on("k", three_steps).defaults("k", exact)).await?;
     let drained = pool.enqueue("k", "").await?;
     sleep(SECOND).await;
     worker.close().await;

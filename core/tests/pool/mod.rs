@@ -11,6 +11,7 @@ mod crashes;
 mod departures;
 mod deploys;
 mod durable_costs;
+mod exact_replay;
 mod faults;
 mod groups;
 mod interruptions;

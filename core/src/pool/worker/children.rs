@@ -115,6 +115,9 @@ impl Job {
         options: TaskOptions,
     ) -> Result<Task> {
         let pool = self.runner.pool.for_tenant(self.tenant());
+        if options.detached {
+            self.note_exact_call();
+        }
         self.note_time();
         self.run.journal.lock().replay.note_call(name);
         self.run.wakers.order.notify_one();
@@ -267,6 +270,9 @@ impl Job {
         if let Some(id) = earlier {
             self.adopt(&id);
             return Ok(pool.handle(id));
+        }
+        if own_id.is_none() && self.run.journal.lock().replay.has_enqueued_in_earlier_work(fingerprint) {
+            self.warn_of_repeated_enqueue(kind);
         }
         let _work = self.work("")?;
         self.run.journal.lock().go_past_failures(kind);

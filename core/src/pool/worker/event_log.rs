@@ -7,6 +7,7 @@ use ponos_model::error::Result;
 use ponos_pool_model::pool::checkpoint::{StepFailure, subject};
 use ponos_pool_model::pool::command::{Command, Record, Reply};
 use ponos_pool_model::pool::keys::{Fields, part};
+use ponos_pool_model::pool::replay::FailedAttempt;
 use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
 use tokio::sync::oneshot;
@@ -115,7 +116,7 @@ impl Runner {
         };
         if let Some(error) = failure {
             let _writer = run.event_writer.lock().await;
-            report_errors(run, error);
+            report_errors(run, &self.end_attempt(run, error), error);
         }
         // A task without checkpoints starts afresh.
         if !run.journal.lock().needs_events() {
@@ -133,8 +134,7 @@ impl Runner {
     }
 }
 
-fn report_errors(run: &Run, error: &str) {
-    let attempt = run.journal.lock().replay.fail(error);
+fn report_errors(run: &Run, attempt: &FailedAttempt, error: &str) {
     let id = &run.task.id;
     let kind = &run.task.spec.kind;
     if let Some(name) = attempt.repeated.first() {
@@ -152,7 +152,7 @@ fn report_errors(run: &Run, error: &str) {
             ?id,
             ?kind,
             ?name,
-            "a retry gets a caught error of once again: to run its function, fail with that error as the cause"
+            "a retry gets a caught error of once again: to run its function, fail with that error as the cause, or give the kind exact_replay=false"
         );
     }
 }

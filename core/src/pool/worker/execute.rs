@@ -191,7 +191,7 @@ impl Runner {
         }
         let verdict = verdict(&run.task, &outcome);
         let mut task = Cow::Borrowed(&run.task);
-        if run.journal.lock().resets_failures() {
+        if self.resets_failures(run) {
             task.to_mut().head.failures = 0;
         }
         (task.end(&run.options, outcome, now, chance), verdict)
@@ -356,7 +356,12 @@ impl Runner {
                 Ok(()) => Done::Again(payload).outcome(&run.body),
                 Err(error) => Outcome::GiveUp(error.message().to_owned()),
             },
-            Ok(done) => done.outcome(&run.body),
+            Ok(done) => {
+                if matches!(done, Done::Back(_)) {
+                    run.control.send_modify(|control| control.is_postponed = true);
+                }
+                done.outcome(&run.body)
+            }
             // A handler that keeps the time itself, as a context of Go does, may fail just before the timer here.
             Err(_) if run.call.deadline().is_some_and(|deadline| deadline <= time::now() + EARLY) => {
                 time_out(run)

@@ -71,7 +71,7 @@ impl Job {
         };
         let run = self.run.clone();
         let task = self.runner.pool.handle(run.task.id.clone());
-        let pass = self.runner.late_signals.clone().try_read_owned();
+        let pass = self.runner.last_duties.clone().try_read_owned();
         self.runner.tasks.spawn(async move {
             let _pass = pass;
             // A conflict says that the task has ended, or has the signal.

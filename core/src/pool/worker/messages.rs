@@ -26,6 +26,7 @@ impl Job {
     pub async fn next_message(&self, name: &str, timeout: Option<Duration>) -> Result<Option<Bytes>> {
         let received = async {
             check_mailbox(name)?;
+            self.note_exact_call();
             let number = self.run.mailboxes.lock().entry(name.into()).or_default().taken + 1;
             self.send_answer(name, None);
             let checkpoint = checkpoint_name(name, number);

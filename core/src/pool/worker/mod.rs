@@ -12,6 +12,7 @@ mod departure;
 mod done;
 mod event_log;
 mod event_loop;
+mod exact_replay;
 mod execute;
 mod hosted;
 mod idleness;

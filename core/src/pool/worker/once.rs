@@ -126,6 +126,7 @@ impl Job {
         timeout: Duration,
         step: impl Future<Output = Result<Bytes, E>>,
     ) -> Result<Bytes, E> {
+        self.note_exact_call();
         let limited = async {
             tokio::select! {
                 biased;
@@ -394,6 +395,7 @@ impl Job {
 
     /// A function has had its effect, so it must not run again. If its result is too large, each run gets an error.
     async fn store_result(&self, call: &OpenCall<'_>, name: &str, result: Bytes) -> Result<Stored> {
+        self.run.rule_facts.note_result();
         self.crash_before("once", name)?;
         let too_large = self.runner.pool.shared.check_size("the result", &result).err();
         let refusal = too_large.map(|error| error.message().to_owned());

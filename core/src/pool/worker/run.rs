@@ -22,6 +22,7 @@ use tokio::sync::{Notify, oneshot, watch};
 
 use super::crash_state::CrashState;
 use super::done::Done;
+use super::exact_replay::RuleFacts;
 
 /// A run of a task on this worker.
 pub(super) struct Run {
@@ -53,6 +54,7 @@ pub(super) struct Run {
     pub(super) wakers: Wakers,
     pub(super) busy: OnceLock<Busy>,
     pub(super) crash: CrashState,
+    pub(super) rule_facts: RuleFacts,
     pub(super) control: watch::Sender<Control>,
 }
 
@@ -128,6 +130,8 @@ pub(super) struct Control {
     pub(super) is_over: bool,
     /// What the return of a handler in another language means, if not that the task is done.
     pub(super) meaning: Option<Done>,
+    /// Whether its handler has postponed the task. A worker does that too, for example in a deploy.
+    pub(super) is_postponed: bool,
     /// Why this worker cannot run the task, if its handler has said so.
     pub(super) declined: Option<String>,
     /// How many of its writes are under way.
@@ -224,6 +228,7 @@ impl Run {
             nested_steps_from: OnceLock::new(),
             busy: OnceLock::new(),
             crash: CrashState::default(),
+            rule_facts: RuleFacts::default(),
             wakers,
             control: watch::Sender::default(),
         }
@@ -277,6 +282,7 @@ impl Run {
         } else if !self
             .stop_if(|journal| journal.idle_mark().is_some() && journal.stop(Outcome::Postponed(0)))
         {
+            self.rule_facts.note_cancel();
             self.call.tell(CancelLevel::Cancelled);
         }
     }

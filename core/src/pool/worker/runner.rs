@@ -66,8 +66,8 @@ pub(crate) struct Runner {
     pub(super) busy: Busy,
     pub(super) runtime: Arc<Runtime<SharedRun>>,
     pub(super) lease: Arc<Lease>,
-    /// Shared by the signals of late branches that are on their way. A worker that closes waits for them.
-    pub(super) late_signals: Arc<tokio::sync::RwLock<()>>,
+    /// Shared by the tasks that a closing worker waits for, such as the signals of late branches.
+    pub(super) last_duties: Arc<tokio::sync::RwLock<()>>,
     pub(super) journals: Mutex<JournalCache>,
     /// Whether it is about to check the routes.
     pub(super) is_routing: AtomicBool,
@@ -199,7 +199,7 @@ impl Runner {
             wake: Notify::new(),
             has_pushes: Notify::new(),
             busy: Busy::library(),
-            late_signals: Arc::default(),
+            last_duties: Arc::default(),
             journals: Mutex::default(),
             is_routing: AtomicBool::new(false),
             ended: watch::Sender::new(false),
@@ -230,7 +230,7 @@ impl Runner {
             never = self.runtime.follow_lease(&self.lease), if self.crew.sharing.is_some() => match never {},
             never = self.follow_pushes() => match never {},
             () = self.follow_quarantine() => {}
-            () = self.work() => drop(self.late_signals.write().await),
+            () = self.work() => drop(self.last_duties.write().await),
             () = self.limit_closing(&mut leaves) => {}
         }
     }

@@ -64,6 +64,7 @@ impl Job {
     #[doc(hidden)]
     pub fn set_backoff(&self, name: &str, backoff: Option<(Duration, Duration)>) {
         if let Some((first, longest)) = backoff {
+            self.note_exact_call();
             self.run.backoffs.lock().insert(name.into(), (time::whole_ms(first), time::whole_ms(longest)));
         }
     }

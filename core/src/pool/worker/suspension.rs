@@ -209,9 +209,16 @@ impl Job {
             journal.go_past_failures(name);
         }
         self.store_events().await?;
+        if self.stop_reason() == Some(CancelLevel::Cancelled) && self.may_clean_up(name) {
+            return self.check_unreturned().and_then(|()| self.check_run()).map(|()| work);
+        }
         self.check_open()?;
         if self.stop_reason() != Some(CancelLevel::Draining) {
             return Ok(work);
+        }
+        if !self.should_hand_over(name).await {
+            // The grace may have ended meanwhile.
+            return self.check_open().map(|()| work);
         }
         drop(work);
         self.hand_over().await?;

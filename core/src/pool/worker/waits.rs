@@ -111,6 +111,7 @@ impl Job {
         if timeout.is_none() {
             return Ok(true);
         }
+        self.note_exact_call();
         let mut names = (1..=MAX_CHECKPOINTS).map(|count| timeout_name(awaited, count));
         let name = names.find(|name| !self.run.journal.lock().replay.has_begun(name)).unwrap_or_default();
         Ok(self.first(&name, &[awaited], timeout).await?.is_some())

@@ -118,6 +118,7 @@ pub struct Journal {
     passed: BTreeSet<SmolStr>,
     has_limits: bool,
     has_advanced: bool,
+    has_remembered: bool,
     has_returned: bool,
     suspension: Option<Outcome>,
 }
@@ -177,6 +178,8 @@ impl Journal {
         }
         let has_failed = checkpoint.failures > 0 && checkpoint.state != CheckpointState::Done;
         self.has_advanced |= !has_failed && checkpoint.number() != Some(UNORDERED);
+        self.has_remembered |=
+            checkpoint.state == CheckpointState::Done && checkpoint.number() == Some(UNORDERED);
         self.replay.go_live();
         self.written.insert(name.clone());
         self.learn(name, stored);
@@ -277,6 +280,19 @@ impl Journal {
     #[must_use]
     pub fn resets_failures(&self) -> bool {
         self.has_advanced && self.replay.is_further()
+    }
+
+    /// Whether a task that waits has stored another value by `remember` than in its last failed attempt.
+    #[must_use]
+    pub fn has_moved_cursor(&self) -> bool {
+        self.has_limits && self.has_remembered && self.replay.is_further()
+    }
+
+    /// Lets the next run call each function of `once` again that has no result.
+    pub fn release_errors(&mut self) {
+        let checkpoints = &self.checkpoints;
+        let kind_of = |name: &str| checkpoints.get(name).map(|stored| stored.checkpoint.kind);
+        self.replay.release_errors(|name| kind_of(name).is_none_or(|kind| kind == CheckpointKind::Once));
     }
 
     /// The limit that a value of this size under this name would exceed, as a sentence.
@@ -492,7 +508,7 @@ impl Journal {
     /// Whether the handler is at a place that an earlier run has passed.
     #[must_use]
     pub fn is_replaying(&self) -> bool {
-        !self.replay.is_live() && self.is_behind()
+        !self.replay.is_live() && !self.replay.is_new_work() && self.is_behind()
     }
 
     /// Whether the handler needs no place in its worker now.

@@ -9,6 +9,7 @@ mod enqueues;
 pub mod events;
 mod failures;
 mod lines;
+mod new_work;
 #[cfg(test)]
 mod tests;
 
@@ -110,6 +111,7 @@ pub struct Replay {
     /// The hash of the last value of `remember` or `recall`.
     cursor: Option<u64>,
     failures: failures::Failures,
+    new_work: new_work::NewWork,
 }
 
 impl Replay {
@@ -120,8 +122,9 @@ impl Replay {
         let mut passed_over = Vec::new();
         let mut retried_up_to = BTreeMap::new();
         let mut deliveries: BTreeMap<_, _> = checkpoints.iter().filter_map(predicted_delivery).collect();
-        for event in &events {
+        for (position, event) in events.iter().enumerate() {
             match event {
+                _ if new_work::is_marker(event) => replay.forget_earlier_work(position + 1 == events.len()),
                 // It replaces a wrong prediction of its number.
                 Event::Delivered(delivery) => {
                     deliveries.insert(delivery.number, delivery.clone());

@@ -26,6 +26,8 @@ pub(super) struct Failures {
     blamed: BTreeSet<SmolStr>,
     /// The names whose outcomes this run has got.
     outcomes: BTreeSet<SmolStr>,
+    /// The functions that run again in the next run, whatever the handler has done after their errors.
+    released: BTreeSet<SmolStr>,
     /// How far the last failed attempt has got that made progress: see [`Event::Failed`].
     pub(super) last_failure: (u64, u64),
 }
@@ -35,6 +37,8 @@ pub(super) struct Failures {
 pub struct FailedAttempt {
     /// The functions that run again, although the handler has made other calls after their errors.
     pub repeated: BTreeSet<SmolStr>,
+    /// The same, for those that were [released](Replay::release_errors).
+    pub released: BTreeSet<SmolStr>,
     /// The functions whose errors it gets again.
     pub kept: BTreeSet<SmolStr>,
 }
@@ -95,6 +99,13 @@ impl Replay {
         errors.retain(|error| error.name != name);
     }
 
+    /// Lets the next run call each function again that has failed or was cancelled. To be called before [`Replay::fail`].
+    pub fn release_errors(&mut self, is_function: impl Fn(&str) -> bool) {
+        let names = self.failures.errors.iter().map(|error| &error.name);
+        self.failures.released =
+            names.filter(|name| is_function(name) && !self.has_delivered(name)).cloned().collect();
+    }
+
     /// Whether the handler fails with the error of a function.
     #[must_use]
     pub fn ends_with_failed_function(&self) -> bool {
@@ -120,7 +131,7 @@ impl Replay {
     }
 
     /// The handler has failed with this text, or has postponed its task. A function runs again if the handler has failed
-    /// with its error, or has made no call after that error. No events may be on their way to the engine.
+    /// with its error or has made no call after it, or if that error is released. No events may be on their way to the engine.
     pub fn fail(&mut self, text: &str) -> FailedAttempt {
         self.forget_unstored_enqueues();
         self.forget_last_lines();
@@ -135,10 +146,15 @@ impl Replay {
             let is_blamed = self.is_blamed(name, text);
             // The failure of one branch cancels the others.
             let is_sibling = *end == CallEnd::Abandoned && !retried.is_empty();
-            if (is_last || is_blamed || is_sibling) && Some(*number) > last_required {
+            let is_due = is_last || is_blamed || is_sibling;
+            if (is_due || self.failures.released.contains(name)) && Some(*number) > last_required {
+                attempt.released.extend((!is_due).then(|| name.clone()));
                 retried.insert(name.clone());
                 attempt.repeated.extend((is_blamed && !is_last).then(|| name.clone()));
-                attempt.repeated.retain(|other| !(is_last && other == name));
+                if is_last {
+                    attempt.repeated.remove(name);
+                    attempt.released.remove(name);
+                }
             } else if *end != CallEnd::Abandoned && !self.has_delivered(name) {
                 attempt.kept.insert(name.clone());
             }
@@ -150,6 +166,9 @@ impl Replay {
         self.events.extend(retried.into_iter().map(Event::Retried));
         if self.is_further() {
             self.events.push(Event::Failed((self.failures.outcomes.len() as u64, self.cursor.unwrap_or(0))));
+        }
+        if self.new_work.is_asked_for {
+            self.log_new_work();
         }
         attempt
     }
