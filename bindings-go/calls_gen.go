@@ -3716,8 +3716,8 @@ type Stream[T any] struct{ coded[T] }
 // Options:
 //   - [MaxLen]: how many events the stream keeps. Default: the stored limit, or 1,000,000.
 //   - [MaxBytes]: how many bytes of events the stream keeps. Default: the stored limit, or 256 MiB.
-//   - [MaxAge]: how long events are kept; 0 means for ever. Older ones are not delivered, and are reported as a gap. They
-//     wait for a group only if WhenBehind was given as Keep or Reject. Default: the stored limit, or for ever.
+//   - [MaxAge]: how long events are kept; 0 means for ever. Older ones are not delivered, and are reported as a gap. But a
+//     group gets all that it has not acknowledged, unless WhenBehind is Skip. Default: the stored limit, or for ever.
 //   - [WhenBehind]: what happens if the stream is full and a group has not acknowledged the oldest events. Keep (the
 //     default) keeps them, up to four times the limits; then a publish fails with [ErrLimited]. Skip removes them, and the
 //     group gets a gap. Reject keeps them, and a publish fails with [ErrLimited] at once.
@@ -3730,6 +3730,9 @@ type Stream[T any] struct{ coded[T] }
 //   - [Parts]: divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its shards. The key of an event
 //     decides its part, and order holds within a key. Another number than the stored one is refused. Default: the stored
 //     number, or 1.
+//   - [StoreLimits]: stores the limits when the stream is opened, even if that removes events. Otherwise a limit that is
+//     lower than the stream's waits until this handle publishes, unless the stream has parts or these options name a time
+//     to live.
 func (o opener) Stream(ctx context.Context, name string, options ...StreamOption) (*Stream[[]byte], error) {
 	codec, given := o.opening(named(options))
 	read := func(a *answer) *Stream[[]byte] {

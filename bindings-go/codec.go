@@ -16,7 +16,7 @@ import (
 // disagree about what the bytes mean; "json" and "text" mean the same in every language.
 //
 // On a pool, a codec of your own also gets the values of [Once], [Signal] and the like, if T is any, string or []byte. It may
-// get them as JSON text. Those that it cannot take are stored as plain JSON, with a warning.
+// get them as JSON text. If it works but takes no JSON, they are stored as plain JSON, with a warning.
 type Codec[T any] interface {
 	// Name is what the codec is called in all languages.
 	Name() string
@@ -169,7 +169,7 @@ func codedAs[V any](object anyCoded) coded[V] {
 func codedAsJSON[V any](object anyCoded) coded[V] {
 	c := object.untyped()
 	if c.own != nil {
-		return coded[V]{c.handle, throughOwn[V]{own: c.own}}
+		return coded[V]{c.handle, throughOwn[V]{own: c.own, object: c.handle}}
 	}
 	return coded[V]{c.handle, jsonCodec[V]{c.exact}}
 }
@@ -209,7 +209,7 @@ func (c coder[T]) decode(data []byte) (T, error) {
 	if typed, ok := c.codec.(throughOwn[T]); ok {
 		return typed.decodeFor(c.operation, data)
 	}
-	if codedText, isMarked := bytes.CutPrefix(data, []byte(codedJSONMark)); isMarked {
+	if codedText, isMarked := bytes.CutPrefix(data, codedJSONMark()); isMarked {
 		if own := ownCodecOf(c.codec); own != nil && isTextType(own.takes) {
 			return c.codec.Decode(codedText)
 		} else if own != nil {

@@ -916,8 +916,8 @@ func MaxLen(n int) StreamOption { return option{"max_len", n} }
 // MaxBytes: how many bytes of events the stream keeps. Default: the stored limit, or 256 MiB.
 func MaxBytes(n int) StreamOption { return option{"max_bytes", n} }
 
-// MaxAge: how long events are kept; 0 means for ever. Older ones are not delivered, and are reported as a gap. They
-// wait for a group only if WhenBehind was given as Keep or Reject. Default: the stored limit, or for ever.
+// MaxAge: how long events are kept; 0 means for ever. Older ones are not delivered, and are reported as a gap. But a
+// group gets all that it has not acknowledged, unless WhenBehind is Skip. Default: the stored limit, or for ever.
 func MaxAge(d time.Duration) StreamOption { return option{"max_age", d} }
 
 // WhenBehind: what happens if the stream is full and a group has not acknowledged the oldest events. Keep (the default)
@@ -933,6 +933,11 @@ func Inspect() Access { return option{"inspect", true} }
 // decides its part, and order holds within a key. Another number than the stored one is refused. Default: the stored
 // number, or 1.
 func Parts(n int) Access { return option{"parts", n} }
+
+// StoreLimits: stores the limits when the stream is opened, even if that removes events. Otherwise a limit that is
+// lower than the stream's waits until this handle publishes, unless the stream has parts or these options name a time
+// to live.
+func StoreLimits() StreamOption { return option{"store_limits", true} }
 
 // Slots: into how many slots its keys are divided, a power of two. Each slot has one worker for each kind. Default: the
 // stored number, or 1,024.

@@ -2,20 +2,17 @@
 
 package ponos
 
-// Typed values on a pool with a codec of the program, which may encrypt. Such a value has one of three stored forms:
-//
-//   - the codec's bytes, as any other value of the pool;
-//   - codedJSONMark and the codec's bytes for the value's JSON text, if the first form would change the value, or if 0.3.0
-//     would read it as JSON of another value;
-//   - plain JSON, which 0.3.0 has written. It is still written, with a warning, if the codec takes neither of the others.
+// Typed values on a pool with a codec of the program. The core decides their stored form, and this file answers its questions:
+// see bindings-core/src/own_codec.
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"math"
 	"reflect"
 	"slices"
@@ -23,13 +20,16 @@ import (
 	"sync"
 )
 
-// codedJSONMark is the same in Kotlin. No JSON begins with it.
-const codedJSONMark = "\x00ponos-json\x00"
+// codedJSONMark is in front of a value that the codec has got as JSON text.
+var codedJSONMark = sync.OnceValue(func() []byte {
+	start()
+	return local(&nothing, "own_codec_mark", readReply)
+})
 
 var errNotCarried = errors.New("it does not carry a value of this type")
 
-// By the name of a codec: those that have carried text, and those that were warned of.
-var textCarriers, bypassedCodecs sync.Map
+// bypassedCodecs has the names of the codecs that were warned of.
+var bypassedCodecs sync.Map
 
 // ownCodec is a codec of the program without its type parameter. It gets values that it was not written for, so a panic is an error.
 type ownCodec struct {
@@ -75,27 +75,10 @@ func isTextType(of reflect.Type) bool {
 }
 
 func (o *ownCodec) encodeText(text []byte) ([]byte, error) {
-	var given any = string(text)
 	if isTextType(o.takes) {
-		given = reflect.ValueOf(given).Convert(o.takes).Interface()
+		return o.encode(reflect.ValueOf(string(text)).Convert(o.takes).Interface())
 	}
-	data, err := o.encode(given)
-	if err != nil {
-		return nil, err
-	}
-	arrived, err := o.decodeText(data)
-	if err == nil && !bytes.Equal(arrived, text) {
-		return nil, errNotCarried
-	}
-	return data, err
-}
-
-func (o *ownCodec) decodeText(data []byte) ([]byte, error) {
-	decoded, err := o.decode(data)
-	if err != nil {
-		return nil, err
-	}
-	return textOf(decoded)
+	return o.encode(string(text))
 }
 
 func textOf(decoded any) ([]byte, error) {
@@ -105,48 +88,140 @@ func textOf(decoded any) ([]byte, error) {
 	return reflect.ValueOf(decoded).Convert(reflect.TypeFor[[]byte]()).Bytes(), nil
 }
 
-// isJSONLibrary is whether the codec only writes JSON, so that nothing is lost by passing it by.
-func (o *ownCodec) isJSONLibrary() bool {
-	if o.name != "json" {
-		return false
+// sample is a small value of the codec's type.
+func (o *ownCodec) sample() any {
+	if o.takes == reflect.TypeFor[any]() {
+		return map[string]any{"name": "value"}
 	}
-	var sample any = map[string]any{"name": "value"}
-	if o.takes != reflect.TypeFor[any]() {
-		sample = reflect.Zero(o.takes).Interface()
-	}
-	data, err := o.encode(sample)
-	return err == nil && isJSONOf(sample, data)
-}
-
-// hasWrapped is whether JSON is the codec's envelope around a value. A lenient codec also decodes JSON that it has not written.
-func (o *ownCodec) hasWrapped(decoded any, data []byte) bool {
-	if isJSONOf(decoded, data) {
-		return false
-	}
-	again, err := o.encode(decoded)
-	return err == nil && json.Valid(again) && outline(again) == outline(data)
-}
-
-func isJSONOf(value any, data []byte) bool {
-	var written, stored any
-	text, err := marshal(value)
-	return err == nil && json.Unmarshal(text, &written) == nil && json.Unmarshal(data, &stored) == nil && reflect.DeepEqual(written, stored)
-}
-
-// outline is the part of an envelope that a new nonce does not change.
-func outline(data []byte) string {
-	var plain any
-	json.Unmarshal(data, &plain)
-	if fields, isObject := plain.(map[string]any); isObject {
-		return fmt.Sprint(slices.Sorted(maps.Keys(fields)))
-	}
-	return fmt.Sprintf("%T", plain)
+	return reflect.Zero(o.takes).Interface()
 }
 
 // throughOwn is the codec for values of another type than a codec of the program has.
 type throughOwn[V any] struct {
 	own   *ownCodec
 	plain jsonCodec[V]
+	// object is the job, task or pool that the value is for.
+	object *handle
+}
+
+// dialogue is the writing or reading of one value.
+type dialogue[V any] struct {
+	throughOwn[V]
+	value V
+	// decoded is what the codec has decoded last, and failure is its first error.
+	decoded any
+	failure error
+}
+
+// follow answers the questions of the core, and returns its verdict.
+func (d *dialogue[V]) follow(goal string, input []byte) (string, []byte, error) {
+	start()
+	var outcomes, answers []any
+	for {
+		step, err := do(context.Background(), &nothing, "own_codec_step", readReply, goal, d.own.name, input, outcomes, answers)
+		if err != nil {
+			return "", nil, err
+		}
+		word, data, _ := bytes.Cut(step, []byte(" "))
+		switch string(word) {
+		case "fail":
+			return "", nil, cmp.Or(d.failure, errNotCarried)
+		case "store", "store_plain", "read_json", "read_decoded":
+			return string(word), data, nil
+		}
+		answer, err := d.answer(string(word), data)
+		outcomes = append(outcomes, d.outcome(string(word), err))
+		answers = append(answers, answer)
+	}
+}
+
+func (d *dialogue[V]) outcome(question string, err error) string {
+	switch {
+	case err == nil && (question == "decode_text" || question == "decode" && isTextType(d.own.takes)):
+		return "text"
+	case err == nil:
+		return "done"
+	case errors.Is(err, errNotCarried) || question == "rewrite":
+		return "refused"
+	}
+	d.failure = cmp.Or(d.failure, err)
+	return "failed"
+}
+
+func (d *dialogue[V]) answer(question string, data []byte) ([]byte, error) {
+	switch question {
+	case "encode_value":
+		if isTextType(d.own.takes) {
+			return nil, errNotCarried
+		}
+		return d.own.encode(d.value)
+	case "encode_text":
+		return d.own.encodeText(data)
+	case "decode":
+		return d.decodeAsJSON(data)
+	case "decode_text", "reencode":
+		decoded, err := d.own.decode(data)
+		if err != nil {
+			return nil, err
+		}
+		if question == "reencode" {
+			return d.own.encode(decoded)
+		}
+		return textOf(decoded)
+	case "rewrite":
+		value, err := d.plain.decodeOfTask(data)
+		if err != nil {
+			return nil, err
+		}
+		return marshal(value)
+	case "encode_sample":
+		return d.own.encode(d.own.sample())
+	case "sample_json":
+		return marshal(d.own.sample())
+	case "payload":
+		return d.payload()
+	}
+	return nil, errNotCarried
+}
+
+func (d *dialogue[V]) decodeAsJSON(data []byte) (_ []byte, err error) {
+	if !isTextType(d.own.takes) && d.own.takes.Kind() != reflect.Interface {
+		return nil, errNotCarried
+	}
+	if d.decoded, err = d.own.decode(data); err != nil {
+		return nil, err
+	}
+	if isTextType(d.own.takes) {
+		return textOf(d.decoded)
+	}
+	return d.decodedJSON()
+}
+
+// decodedJSON is the JSON of the maps, slices and scalars that a codec of any gives.
+func (d *dialogue[V]) decodedJSON() ([]byte, error) {
+	if _, fits := d.decoded.(V); fits {
+		return marshal(d.decoded)
+	}
+	// The codec may have rounded a large float64. With an exponent, no integer type accepts it.
+	return marshal(replaceScalars(d.decoded, func(number float64) any {
+		if math.Abs(number) < 1<<53 {
+			return number
+		}
+		return json.Number(strconv.FormatFloat(number, 'e', -1, 64))
+	}))
+}
+
+// payload is that of the job or task, as it is stored.
+func (d *dialogue[V]) payload() ([]byte, error) {
+	for _, operation := range []string{"job.payload", "task.payload"} {
+		if payload, err := do(context.Background(), d.object, operation, readReply); err == nil && len(payload) > 0 {
+			return payload, nil
+		}
+	}
+	if d.own.takes == reflect.TypeFor[string]() || d.own.takes == reflect.TypeFor[[]byte]() {
+		return nil, errors.New("the task has no payload to try it with")
+	}
+	return nil, errNotCarried
 }
 
 func (c throughOwn[V]) Name() string { return c.own.name }
@@ -157,103 +232,41 @@ func (c throughOwn[V]) Encode(value V) ([]byte, error) {
 		return nil, err
 	}
 	checkArrival(c.plain, value, text, true)
-	if c.own.isJSONLibrary() {
-		return text, nil
-	}
-	codedText, textErr := c.own.encodeText(text)
-	if textErr == nil {
-		textCarriers.Store(c.own.name, true)
-	}
-	data, err := codedText, textErr
-	if !isTextType(c.own.takes) {
-		data, err = c.own.encode(value)
-	}
-	if err == nil && c.readsAs(data, text) {
-		return data, nil
-	}
-	if textErr == nil {
-		return append([]byte(codedJSONMark), codedText...), nil
-	}
-	// A codec that takes text has failed for another reason than the type: its key may be out of reach.
-	_, hasCarried := textCarriers.Load(c.own.name)
-	if textErr != errNotCarried && (hasCarried || isTextType(c.own.takes)) {
-		return nil, textErr
+	writing := dialogue[V]{throughOwn: c, value: value}
+	verdict, data, err := writing.follow("write", text)
+	if verdict != "store_plain" {
+		return data, err
 	}
 	if _, isWarned := bypassedCodecs.LoadOrStore(c.own.name, true); !isWarned {
-		const warning = "ponos: a value is stored as plain JSON, without the codec of its pool: use the pool's type, or a codec that takes a string or []byte"
+		const warning = "ponos: a value is stored as plain JSON, without the codec of its pool: use the pool's type, or a codec that takes any string or []byte"
 		slog.Default().Warn(warning, "codec", c.own.name, "type", reflect.TypeFor[V]().String())
 	}
-	return text, nil
+	return data, nil
 }
 
-// readsAs is whether each release that can read data gets the value of this JSON.
-func (c throughOwn[V]) readsAs(data, text []byte) bool {
-	read := c.Decode
-	if json.Valid(data) {
-		read = c.plain.decodeOfTask
-	}
-	arrived, err := read(data)
-	if err != nil || len(data) == 0 {
-		return false
-	}
-	again, err := marshal(arrived)
-	return err == nil && bytes.Equal(again, text)
-}
+func (c throughOwn[V]) Decode(data []byte) (V, error) { return c.read("read_coded", data) }
 
-func (c throughOwn[V]) Decode(data []byte) (V, error) {
-	if codedText, isMarked := bytes.CutPrefix(data, []byte(codedJSONMark)); isMarked {
-		text, err := c.own.decodeText(codedText)
-		if err != nil {
-			return *new(V), err
+func (c throughOwn[V]) read(goal string, data []byte) (V, error) {
+	reading := dialogue[V]{throughOwn: c}
+	verdict, text, err := reading.follow(goal, data)
+	if verdict == "read_decoded" {
+		if value, fits := reading.decoded.(V); fits {
+			return value, nil
 		}
-		return c.plain.decodeOfTask(text)
-	}
-	if !isTextType(c.own.takes) && c.own.takes.Kind() != reflect.Interface {
-		return c.plain.decodeOfTask(data)
-	}
-	decoded, err := c.own.decode(data)
-	if json.Valid(data) && (err != nil || !c.own.hasWrapped(decoded, data)) {
-		return c.plain.decodeOfTask(data)
+		text, err = reading.decodedJSON()
 	}
 	if err != nil {
 		return *new(V), err
 	}
-	if isTextType(c.own.takes) {
-		text, _ := textOf(decoded)
-		// A cipher without a checksum makes noise of plain JSON.
-		if !json.Valid(text) {
-			text = data
-		}
-		return c.plain.decodeOfTask(text)
-	}
-	return c.restore(decoded)
+	return c.plain.decodeOfTask(text)
 }
 
 // alwaysCoded are the operations that read what has gone through the pool's codec in every release.
 var alwaysCoded = []string{"job.payload", "job.message", "job.results", "job.join", "task.payload", "task.result"}
 
-// decodeFor lets the operation decide what bytes cannot show: the JSON of 7 is also MessagePack for 55.
 func (c throughOwn[V]) decodeFor(operation string, data []byte) (V, error) {
-	if !slices.Contains(alwaysCoded, operation) && json.Unmarshal(data, new(float64)) == nil {
-		return c.plain.decodeOfTask(data)
+	if slices.Contains(alwaysCoded, operation) {
+		return c.Decode(data)
 	}
-	return c.Decode(data)
-}
-
-// restore makes a V of the maps, slices and scalars that a codec of any gives.
-func (c throughOwn[V]) restore(decoded any) (V, error) {
-	if value, fits := decoded.(V); fits {
-		return value, nil
-	}
-	// The codec may have rounded a large float64. With an exponent, no integer type accepts it.
-	text, err := marshal(replaceScalars(decoded, func(number float64) any {
-		if math.Abs(number) < 1<<53 {
-			return number
-		}
-		return json.Number(strconv.FormatFloat(number, 'e', -1, 64))
-	}))
-	if err != nil {
-		return *new(V), err
-	}
-	return c.plain.decodeOfTask(text)
+	return c.read("read", data)
 }

@@ -2,11 +2,14 @@ package ponos
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 )
 
 // sealed is a codec of a program: another one, with a transformation of its bytes.
@@ -122,4 +125,29 @@ func TestACodecOfOneTypeIsPassedByWithAWarning(t *testing.T) {
 		_, isWarned := bypassedCodecs.Load(pool.name)
 		equal(t, isWarned, pool.name == "cipher")
 	}
+}
+
+func TestAStrictCodecIsPassedBy(t *testing.T) {
+	onlyOrders := func(data []byte) ([]byte, error) {
+		if !bytes.HasPrefix(data, []byte("ord_")) {
+			return nil, errors.New("it is no id of an order")
+		}
+		return data, nil
+	}
+	client := ok(Open(t.Context(), "memory://"))
+	defer client.Close()
+	pool := ok(PoolOf[string](t.Context(), client, "orders", sealed[string]{"order-id", Text(), onlyOrders, onlyOrders}))
+	task := ok(pool.Enqueue(t.Context(), "order", "ord_7", Retries(0)))
+	equal(t, Signal(t.Context(), task, "card", secretCard), nil)
+	ok(pool.Work(t.Context(), map[string]TaskHandler[string]{
+		"order": func(ctx context.Context, job *Job[string]) (string, error) {
+			cents, err := Once(ctx, job, "charge", func(context.Context) (int, error) { return 1990, nil })
+			if err != nil {
+				return "", err
+			}
+			paid, _, err := Wait[card](ctx, job, "card", time.Hour)
+			return fmt.Sprint("ord_", cents, " ", paid.Holder), err
+		},
+	}))
+	equal(t, ok(task.Result(t.Context())), "ord_1990 "+secretCard.Holder)
 }

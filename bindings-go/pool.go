@@ -31,7 +31,7 @@ func readHeader(a *answer) HeaderField {
 type kindDefaults []any
 
 // Defaults gives the tasks of a kind [Retries], [RetryAfter], [RetryAfterMax], [TimeLimit], [KeepResult], [KeepCheckpoints],
-// [CancelOnStop], [Compensates] and [OnDead]. They apply whichever program adds a task, unless it gives its own.
+// [CancelOnStop], [Compensates], [OnDead] and [ExactReplay]. They apply whichever program adds a task, unless it gives its own.
 // Work refuses other options.
 func Defaults(kind string, options ...TaskOption) WorkOption {
 	return option{"defaults", kindDefaults{kind, named(options)}}
@@ -54,6 +54,12 @@ func Compensates() TaskOption { return option{"compensates", true} }
 // OnDead adds a task of this kind for each dead letter, with its payload, version, tenant and headers: see [Job.DeadLetter].
 // Empty text ends that. Default: what a worker has stored before. Only [Defaults] takes it.
 func OnDead(kind string) TaskOption { return option{"on_dead", kind} }
+
+// ExactReplay with true makes a run after [Job.Postpone] a replay: it gets caught errors again, and adds no task twice. No step
+// begins after a cancel, and a closing worker begins none either. With false, each retry runs failed steps again.
+// Default: true with [Compensates] or [OnDead], and for a handler that uses a mailbox, a detached child, or the timeout or the
+// pauses of a step or child. Only [Defaults] takes it.
+func ExactReplay(exact bool) TaskOption { return option{"exact_replay", exact} }
 
 // packPayloads encodes a payload for each key.
 func packPayloads[T any](payloads map[string]T, encode func(T) ([]byte, error)) (pairs list, _ error) {

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "c33559a3dc819101"
+var schema = "fcdb394846e1318e"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string

@@ -16,6 +16,12 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "version" => &Operation { name: "version", writes: false, local: false, begin: version },
         "schema" => &Operation { name: "schema", writes: false, local: false, begin: schema },
         "pause" => &Operation { name: "pause", writes: false, local: false, begin: pause },
+        "own_codec_step" => {
+            &Operation { name: "own_codec_step", writes: false, local: false, begin: own_codec_step }
+        }
+        "own_codec_mark" => {
+            &Operation { name: "own_codec_mark", writes: false, local: false, begin: own_codec_mark }
+        }
         "join_ring" => &Operation { name: "join_ring", writes: false, local: false, begin: join_ring },
         "connect_ring" => {
             &Operation { name: "connect_ring", writes: false, local: false, begin: connect_ring }
@@ -872,6 +878,19 @@ fn schema(_: &Object, _: &mut Args) -> Result<Begun> {
 
 fn pause(_: &Object, _: &mut Args) -> Result<Begun> {
     Ok(waits(api::pause()))
+}
+
+fn own_codec_step(_: &Object, args: &mut Args) -> Result<Begun> {
+    let goal = args.take("the goal")?;
+    let codec = args.take("the codec")?;
+    let input = args.take("the input")?;
+    let outcomes = args.take("outcomes")?;
+    let answers = args.take("answers")?;
+    Ok(Begun::Ready(api::own_codec_step(goal, codec, input, outcomes, answers)?.into()))
+}
+
+fn own_codec_mark(_: &Object, _: &mut Args) -> Result<Begun> {
+    Ok(Begun::Ready(api::own_codec_mark()?.into()))
 }
 
 fn join_ring(_: &Object, args: &mut Args) -> Result<Begun> {
@@ -3444,6 +3463,7 @@ impl Options for api::KindOptions {
         ("retry_after_max", None),
         ("compensates", None),
         ("on_dead", None),
+        ("exact_replay", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3457,6 +3477,7 @@ impl Options for api::KindOptions {
             retry_after_max: args.option("retry_after_max")?,
             compensates: args.option("compensates")?,
             on_dead: args.option("on_dead")?,
+            exact_replay: args.option("exact_replay")?,
         })
     }
 }
@@ -3979,6 +4000,7 @@ impl Options for api::StreamOptions {
         ("sliding_ttl", None),
         ("persist", None),
         ("parts", None),
+        ("store_limits", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3993,6 +4015,7 @@ impl Options for api::StreamOptions {
             sliding_ttl: args.option("sliding_ttl")?,
             persist: args.option("persist")?,
             parts: args.option("parts")?,
+            store_limits: args.option("store_limits")?,
         })
     }
 }

@@ -51,6 +51,7 @@ mod loop_thread;
 mod names;
 mod operation;
 mod ops;
+mod own_codec;
 pub mod packed;
 mod panics;
 pub mod pause;

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "c33559a3dc819101";
+pub(crate) const SCHEMA: &str = "fcdb394846e1318e";
 
 /// The options whose names in Go are more than a change of case.
 pub(crate) const GO_NAMES: &[(&str, &str)] = &[
@@ -80,6 +80,7 @@ pub(crate) const NAMES: &[&str] = &[
     "error",
     "error_pattern",
     "event",
+    "exact_replay",
     "expect_last",
     "fanout",
     "force",
@@ -161,6 +162,7 @@ pub(crate) const NAMES: &[&str] = &[
     "start",
     "start_when_down",
     "state",
+    "store_limits",
     "task_id",
     "tenant",
     "tenants",

@@ -328,6 +328,14 @@ class AwkwardValuesTest {
     }
 
     @Test
+    fun `a strict codec is passed by, whatever it throws`() {
+        fun encode(id: String) = id.also { check(it.startsWith("ord_")) }.toByteArray()
+        inHandler(Codec.of("order-id", ::encode, Codec.text::decode), "ord_7") { job ->
+            assertEquals(card, job.once<SecretCard>("step") { card })
+        }
+    }
+
+    @Test
     fun `a failing cipher is not passed by`() {
         val failing = Codec.of<String>("c", { if (it == "") ByteArray(0) else throw IOException("no key") }, { "" })
         inHandler(failing, "") { job ->

@@ -152,6 +152,7 @@ mod client_operator;
 mod event;
 mod map;
 mod multistore;
+mod own_codec;
 mod pool;
 mod pool_handle;
 mod pool_info;
@@ -180,6 +181,7 @@ pub use map::{
     Status, WatchOptions, Watcher,
 };
 pub use multistore::{EditOptions, Multistore, ReplaceOptions, ValueOptions};
+pub use own_codec::{own_codec_mark, own_codec_step};
 pub use pool::{
     Batch, DispatchOptions, KindOptions, LimitOptions, Pool, PoolOptions, QueueOptions, ReconcileOptions,
     Reconciled, ScheduleOptions, TaskCount, TaskOptions, TenantOptions, ThenOptions, WorkOptions, WorkerInfo,

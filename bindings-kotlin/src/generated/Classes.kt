@@ -412,7 +412,7 @@ public class Client internal constructor(
      * @param maxLen How many events the stream keeps. Default: the stored limit, or 1,000,000.
      * @param maxBytes How many bytes of events the stream keeps. Default: the stored limit, or 256 MiB.
      * @param maxAge How long events are kept; 0 means for ever. Older ones are not delivered, and are
-     * reported as a gap. They wait for a group only if `whenBehind` was given as `keep` or `reject`.
+     * reported as a gap. But a group gets all that it has not acknowledged, unless `whenBehind` is `skip`.
      * Default: the stored limit, or for ever.
      * @param whenBehind What happens if the stream is full and a group has not acknowledged the oldest
      * events. `keep` (the default) keeps them, up to four times the limits; then a publish fails with
@@ -430,6 +430,9 @@ public class Client internal constructor(
      * @param parts Divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its
      * shards. The key of an event decides its part, and order holds within a key. Another number than the
      * stored one is refused. Default: the stored number, or 1.
+     * @param storeLimits Stores the limits when the stream is opened, even if that removes events.
+     * Otherwise a limit that is lower than the stream's waits until this handle publishes, unless the
+     * stream has parts or these options name a time to live.
      */
     public suspend fun <T : Any> stream(
         name: String,
@@ -444,6 +447,7 @@ public class Client internal constructor(
         slidingTtl: Duration? = null,
         persist: Boolean = false,
         parts: Int? = null,
+        storeLimits: Boolean = false,
     ): Stream<T> {
         val options = listOf<Any?>(
             maxLen,
@@ -456,6 +460,7 @@ public class Client internal constructor(
             slidingTtl,
             persist,
             parts,
+            storeLimits,
         )
         val answer = handle.call("client.stream", name, codec.name, options)
         return Stream(answer.asHandle(), codec)
@@ -8524,6 +8529,13 @@ public class KindOptions(
      * headers. Empty text ends that. Default: what a worker has stored before.
      */
     public val onDead: String? = null,
+    /**
+     * If true, a run after `postpone` is a replay: it gets caught errors again, and adds no task twice. No
+     * step begins after a cancel, and a closing worker begins none either. If false, each retry runs
+     * failed steps again. Default: true with `compensates` or `onDead`, and for a handler that uses a
+     * mailbox, a detached child, or the timeout or the pauses of a step or child.
+     */
+    public val exactReplay: Boolean? = null,
 ) {
     internal fun lower(): Map<String, Any?> = mapOf(
         "retries" to retries,
@@ -8535,5 +8547,6 @@ public class KindOptions(
         "retry_after_max" to retryAfterMax,
         "compensates" to compensates,
         "on_dead" to onDead,
+        "exact_replay" to exactReplay,
     )
 }

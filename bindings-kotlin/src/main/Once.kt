@@ -106,7 +106,7 @@ internal suspend fun PonosJob<*>.onceInJson(
     run: suspend () -> Any?,
     policy: RetryPolicy = RetryPolicy(),
 ): Any? {
-    val json = codec.jsonOf<Any>(type)
+    val json = codec.jsonOf<Any>(type).withPayload { handle.now("job.payload").asBytes() }
     val stored = OnceCall(handle, name, json, retries, timeout, run, policy).stored()
     val isNull = type.isMarkedNullable && (stored.isEmpty() || stored.contentEquals("null".toUtf8()))
     return if (isNull) null else json.read(stored)

@@ -1,9 +1,5 @@
-// Typed values on a pool with a codec of the program, which may encrypt. Such a value has one of three stored forms:
-//
-// - the codec's bytes, as any other value of the pool;
-// - a mark and the codec's bytes for the value's JSON text, if the first form would change the value, or if 0.3.0 would
-//   read it as JSON of another value;
-// - plain JSON, which 0.3.0 has written. It is still written, with a warning, if the codec takes neither of the others.
+// Typed values on a pool with a codec of the program. The core decides their stored form, and this file answers its questions:
+// see bindings-core/src/own_codec.
 
 package ponos
 
@@ -13,13 +9,17 @@ import kotlinx.serialization.json.JsonElement
 import kotlinx.serialization.json.JsonNull
 import kotlinx.serialization.json.JsonObject
 import kotlinx.serialization.json.JsonPrimitive
+import java.io.IOException
+import java.io.NotSerializableException
 import java.lang.System.Logger.Level
 import java.util.concurrent.ConcurrentHashMap
 
-/** The same in Go. No JSON begins with it. */
-private val CODED_JSON_MARK: ByteArray = "\u0000ponos-json\u0000".toUtf8()
+/** In front of a value that the codec has got as JSON text. */
+private val CODED_JSON_MARK: ByteArray by lazy { library.now("own_codec_mark").asBytes() }
 
-private val JSON_LITERAL: Regex = Regex("""null|true|false|-?\d+(\.\d+)?([eE][+-]?\d+)?""")
+private val VERDICTS: Set<String> = setOf("store", "store_plain", "read_json", "read_decoded", "fail")
+
+private val SAMPLE: Map<String, String> = mapOf("name" to "value")
 
 /** The names of the codecs that were warned of. */
 private val bypassed: MutableSet<String> = ConcurrentHashMap.newKeySet()
@@ -29,7 +29,8 @@ internal class Substitute<T : Any>(codec: Codec<T>, val opened: Codec<*>) : Code
 
 /** As [Codec.decode], also for a marked value that a typed call has written. */
 internal fun <T : Any> Codec<T>.decodeStored(bytes: ByteArray): T {
-    val coded = withoutMark(bytes)?.takeIf { isOwn && this !is Substitute } ?: return decode(bytes)
+    if (!isOwn || this is Substitute) return decode(bytes)
+    val coded = withoutMark(bytes) ?: return decode(bytes)
     val decoded = decode(coded)
     // From a codec of `Any`, the JSON text would pass for the value.
     require(textIn(decoded) == null) { "it was written with a type of its own: read it with that type" }
@@ -55,71 +56,101 @@ internal fun <V : Any> JsonCodec<V>.through(opened: Codec<*>): Codec<V> = when {
 /** The JSON of this package that a codec is, or is made of. */
 internal val <T : Any> Codec<T>.plainJson: JsonCodec<T>? get() = if (this is ThroughOwn) json else this as? JsonCodec
 
+/** The same codec, which knows a stored [payload] that the program's codec has taken. */
+internal fun <V : Any> Codec<V>.withPayload(payload: () -> ByteArray): Codec<V> =
+    if (this is ThroughOwn) ThroughOwn(json, own, payload) else this
+
 /** The type of [own] is erased, so only a try shows which values it takes. */
-internal class ThroughOwn<V : Any>(val json: JsonCodec<V>, val own: Codec<Any>) : Codec<V> {
+internal class ThroughOwn<V : Any>(
+    val json: JsonCodec<V>,
+    val own: Codec<Any>,
+    private val payload: (() -> ByteArray)? = null,
+) : Codec<V> {
     override val name: String = json.name
 
     override fun encode(value: V): ByteArray = carry(value, json.encode(value))
 
     fun carry(value: V, text: ByteArray): ByteArray {
-        if (isJsonLibrary()) return text
-        val values = listOfNotNull(value, parse(text))
-        val texts = listOf(text.decodeToString(), text)
-        val expected = runCatching { json.rewrite(json.decode(text)) }.getOrDefault(text)
-        fun arrives(read: () -> V) = unlessRefused { json.rewrite(read()) }.contentEquals(expected)
-
-        val usual = (values + texts).firstNotNullOfOrNull(::offer)
-        if (usual != null && usual.isNotEmpty()) {
-            if (arrives { if (parse(usual) == null) decode(usual) else json.decode(usual) }) return usual
-        }
-        for (form in texts + values) {
-            val marked = CODED_JSON_MARK + (offer(form) ?: continue)
-            if (arrives { decode(marked) }) return marked
-        }
-        if (bypassed.add(own.name)) {
+        val (verdict, data) = Dialogue(value, text).follow("write")
+        if (verdict == "store_plain" && bypassed.add(own.name)) {
             Log.write(Level.WARNING, null) {
                 "a ${value.javaClass.name} is stored as plain JSON, without the codec ${own.name} of its pool: " +
                     "give the call a codec, or the pool one that takes a String, a ByteArray or a JsonElement"
             }
         }
-        return text
+        return data
     }
 
     override fun decode(bytes: ByteArray): V {
-        withoutMark(bytes)?.let { coded ->
-            val decoded = own.decode(coded)
-            return json.decode(textIn(decoded) ?: jsonOf(decoded))
-        }
+        // `Unit` has no bytes.
         if (bytes.isEmpty()) return json.decode(bytes)
-        val stored = parse(bytes) ?: return json.decode(jsonOf(own.decode(bytes.copyOf())))
-        return json.decode(runCatching { unwrap(bytes, stored) }.getOrNull() ?: bytes)
+        val reading = Dialogue(null, bytes)
+        val (verdict, text) = reading.follow("read")
+        return json.decode(if (verdict == "read_decoded") reading.decodedJson else text)
     }
 
-    /** The JSON inside, if [stored] is the codec's envelope. A lenient codec also decodes JSON that is not its own. */
-    private fun unwrap(bytes: ByteArray, stored: JsonElement): ByteArray? {
-        if ((stored is JsonPrimitive && !stored.isString) || isJsonLibrary()) return null
-        val decoded = own.decode(bytes.copyOf())
-        if (textIn(decoded).contentEquals(bytes)) return null
-        val inner = jsonOf(decoded)
-        val differs = rounded(parse(inner) ?: return null) != rounded(stored)
-        return inner.takeIf { differs && parse(own.encode(decoded))?.let(::outline) == outline(stored) }
+    /** The writing or reading of one value. [input] is its JSON, or what is stored. */
+    private inner class Dialogue(private val value: V?, private val input: ByteArray) {
+        var decodedJson: ByteArray = ByteArray(0)
+        private var failure: Exception? = null
+
+        /** Answers the questions of the core, and returns its verdict. */
+        fun follow(goal: String): Pair<String, ByteArray> {
+            val outcomes = mutableListOf<String>()
+            val answers = mutableListOf<ByteArray>()
+            while (true) {
+                val step = library.now("own_codec_step", goal, own.name, input, outcomes, answers).asBytes()
+                val space = step.indexOf(' '.code.toByte())
+                val word = step.decodeToString(0, space)
+                val data = step.copyOfRange(space + 1, step.size)
+                if (word == "fail") throw failure ?: IllegalArgumentException("it does not carry a value of this type")
+                if (word in VERDICTS) return word to data
+                val (outcome, answer) = attempt(word, data)
+                outcomes += outcome
+                answers += answer
+            }
+        }
+
+        private fun attempt(question: String, data: ByteArray): Pair<String, ByteArray> = try {
+            answer(question, data) ?: ("refused" to ByteArray(0))
+        } catch (error: Exception) {
+            failure = failure ?: error
+            (if (error is IOException) "unavailable" else "failed") to ByteArray(0)
+        }
+
+        private fun answer(question: String, data: ByteArray): Pair<String, ByteArray>? = when (question) {
+            "decode", "decode_text" -> decoded(data, isTextFirst = question == "decode_text")
+            "payload" -> payload?.let { "done" to it() } ?: ("failed" to ByteArray(0))
+            else -> converted(question, data)?.let { "done" to it }
+        }
+
+        private fun converted(question: String, data: ByteArray): ByteArray? = when (question) {
+            "encode_value" -> offerAny(listOfNotNull(value, parse(input)))
+            "encode_text" -> offerAny(listOf(data.decodeToString(), data))
+            "reencode" -> offerAny(listOf(own.decode(data)))
+            "rewrite" -> unlessRefused { json.rewrite(json.decode(data)) }
+            "encode_sample" -> elementOf(SAMPLE).let { offerAny(listOf(SAMPLE, it, "$it", "$it".toUtf8())) }
+            "sample_json" -> "${elementOf(SAMPLE)}".toUtf8()
+            else -> null
+        }
+
+        /** Bytes are copied, because a cipher may work in place. */
+        private fun offerAny(forms: List<Any>): ByteArray? = forms.firstNotNullOfOrNull { form ->
+            unlessRefused { own.encode((form as? ByteArray)?.copyOf() ?: form) }
+        }
+
+        @Suppress("UNCHECKED_CAST")
+        private fun decoded(data: ByteArray, isTextFirst: Boolean): Pair<String, ByteArray>? {
+            // A writer only tries whether its bytes come back. A reader wants the error.
+            val decoded = (if (value == null) own.decode(data) else unlessRefused { own.decode(data) }) ?: return null
+            val text = textIn(decoded)
+            if (text != null && isTextFirst) return "text" to text
+            val ofValue = unlessRefused { json.rewrite(decoded as V) }
+            if (text != null && ofValue == null) return "text" to text
+            decodedJson = ofValue ?: unlessRefused { "${elementOf(decoded)}".toUtf8() } ?: return null
+            return "done" to decodedJson
+        }
     }
-
-    /** Whether the codec only writes JSON, so that nothing is lost by passing it by. */
-    private fun isJsonLibrary(): Boolean {
-        if (own.name != "json") return false
-        val sample = mapOf("name" to "value")
-        val element = elementOf(sample)
-        val forms = listOf(sample, element, "$element", "$element".toUtf8())
-        return forms.firstNotNullOfOrNull(::offer)?.let(::parse) == element
-    }
-
-    /** Bytes are copied, because a cipher may work in place. */
-    private fun offer(form: Any): ByteArray? = unlessRefused { own.encode((form as? ByteArray)?.copyOf() ?: form) }
-
-    @Suppress("UNCHECKED_CAST")
-    private fun jsonOf(decoded: Any): ByteArray =
-        unlessRefused { json.rewrite(decoded as V) } ?: textIn(decoded) ?: elementOf(decoded).toString().toUtf8()
 }
 
 private fun <V : Any> JsonCodec<V>.rewrite(value: V): ByteArray = encode(value, refusesChanges = false)
@@ -131,15 +162,13 @@ private inline fun <R> unlessRefused(convert: () -> R): R? = try {
     null
 } catch (_: IllegalArgumentException) {
     null
-} catch (_: java.io.NotSerializableException) {
+} catch (_: NotSerializableException) {
     null
 }
 
 private fun textIn(decoded: Any): ByteArray? = (decoded as? String)?.toUtf8() ?: decoded as? ByteArray
 
-/** Null unless it is JSON. The parser alone takes any word, such as base64, for a literal. */
-private fun parse(bytes: ByteArray): JsonElement? = runCatching { Json.parseToJsonElement(Codec.text.decode(bytes)) }
-    .getOrNull()?.takeIf { it !is JsonPrimitive || it.isString || JSON_LITERAL.matches(it.content) }
+private fun parse(text: ByteArray): JsonElement? = unlessRefused { Json.parseToJsonElement(text.decodeToString()) }
 
 private fun elementOf(plain: Any?): JsonElement = when (plain) {
     null -> JsonNull
@@ -151,13 +180,3 @@ private fun elementOf(plain: Any?): JsonElement = when (plain) {
     is Iterable<*> -> JsonArray(plain.map(::elementOf))
     else -> throw IllegalArgumentException("the codec of the pool gives a ${plain.javaClass.name}")
 }
-
-/** For a comparison in which the spelling and the last digits of numbers do not count. */
-private fun rounded(element: JsonElement): Any = when (element) {
-    is JsonObject -> element.mapValues { rounded(it.value) }
-    is JsonArray -> element.map(::rounded)
-    is JsonPrimitive -> element.content.takeUnless { element.isString }?.toDoubleOrNull() ?: element
-}
-
-/** The part of an envelope that a new nonce does not change. */
-private fun outline(element: JsonElement): Any = (element as? JsonObject)?.keys ?: element.javaClass

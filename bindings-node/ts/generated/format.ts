@@ -1,7 +1,7 @@
 // @generated from bindings-core/src/layout.rs by `make generate`: the numbers of what crosses the border.
 
 /** Names the description that this package is made of. */
-export const SCHEMA = "c33559a3dc819101";
+export const SCHEMA = "fcdb394846e1318e";
 
 // What the byte in front of a value says that it is.
 export const BYTES = 6;

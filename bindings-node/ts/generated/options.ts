@@ -347,6 +347,13 @@ export interface KindOptions {
    * Empty text ends that. Default: what a worker has stored before.
    */
   onDead?: string | undefined;
+  /**
+   * If true, a run after `postpone` is a replay: it gets caught errors again, and adds no task twice. No step
+   * begins after a cancel, and a closing worker begins none either. If false, each retry runs failed steps
+   * again. Default: true with `compensates` or `onDead`, and for a handler that uses a mailbox, a detached
+   * child, or the timeout or the pauses of a step or child.
+   */
+  exactReplay?: boolean | undefined;
 }
 
 /** Limits for the tasks of a tenant, a kind or a key, over all workers. */
@@ -807,8 +814,8 @@ export interface StreamOptions<T = Uint8Array> extends CallOptions {
   maxBytes?: bigint | number | undefined;
   /**
    * How many milliseconds events are kept; 0 means for ever. Older ones are not delivered, and are reported as
-   * a gap. They wait for a group only if `whenBehind` was given as `keep` or `reject`. Default: the stored
-   * limit, or for ever.
+   * a gap. But a group gets all that it has not acknowledged, unless `whenBehind` is `skip`. Default: the
+   * stored limit, or for ever.
    */
   maxAgeMs?: number | undefined;
   /**
@@ -837,6 +844,12 @@ export interface StreamOptions<T = Uint8Array> extends CallOptions {
    * Default: the stored number, or 1.
    */
   parts?: number | undefined;
+  /**
+   * Stores the limits when the stream is opened, even if that removes events. Otherwise a limit that is lower
+   * than the stream's waits until this handle publishes, unless the stream has parts or these options name a
+   * time to live.
+   */
+  storeLimits?: boolean | undefined;
 }
 
 /** Options of a subscription. */

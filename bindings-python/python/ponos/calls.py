@@ -232,6 +232,7 @@ class ScopeCalls(Held[Any]):
         sliding_ttl: float | timedelta | None = ...,
         persist: bool = ...,
         parts: int | None = ...,
+        store_limits: bool = ...,
     ) -> Opening[Stream[bytes]]:
         """Opens a stream. The first publish or the first sink creates it. If this client opens the same name again, it
         gets another handle of it. The limits and the time to live that are given are stored with the stream, and hold
@@ -241,13 +242,14 @@ class ScopeCalls(Held[Any]):
             codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
             max_len: How many events the stream keeps. Default: the stored limit, or 1,000,000.
             max_bytes: How many bytes of events the stream keeps. Default: the stored limit, or 256 MiB.
-            max_age: How long events are kept; 0 means for ever. Older ones are not delivered, and are reported as a gap. They wait for a group only if `when_behind` was given as `keep` or `reject`. In seconds. Default: the stored limit, or for ever.
+            max_age: How long events are kept; 0 means for ever. Older ones are not delivered, and are reported as a gap. But a group gets all that it has not acknowledged, unless `when_behind` is `skip`. In seconds. Default: the stored limit, or for ever.
             when_behind: What happens if the stream is full and a group has not acknowledged the oldest events. `keep` (the default) keeps them, up to four times the limits; then a publish fails with `LimitedError`. `skip` removes them, and the group gets a gap. `reject` keeps them, and a publish fails with `LimitedError` at once.
             inspect: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and also by a user who may only read.
             ttl: The time to live of the whole stream, from its creation on. After it, the stream is destroyed with its events and groups. In seconds. Default: the stored one, or none.
             sliding_ttl: A time to live of the whole stream that each publish renews. In seconds. Default: the stored one, or none.
             persist: Removes the time to live of the whole stream.
             parts: Divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its shards. The key of an event decides its part, and order holds within a key. Another number than the stored one is refused. Default: the stored number, or 1.
+            store_limits: Stores the limits when the stream is opened, even if that removes events. Otherwise a limit that is lower than the stream's waits until this handle publishes, unless the stream has parts or these options name a time to live.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces), if the
         stream has another codec; `ClosedError`, `TimeoutError`, `UnavailableError`.
@@ -275,6 +277,7 @@ class ScopeCalls(Held[Any]):
         sliding_ttl: float | timedelta | None = ...,
         persist: bool = ...,
         parts: int | None = ...,
+        store_limits: bool = ...,
     ) -> Opening[Stream[V]]: ...
 
     def stream(
@@ -291,6 +294,7 @@ class ScopeCalls(Held[Any]):
         sliding_ttl: float | timedelta | None = None,
         persist: bool = False,
         parts: int | None = None,
+        store_limits: bool = False,
     ) -> Opening[Stream[Any]]:
         """Opens a stream. The first publish or the first sink creates it. If this client opens the same name again, it
         gets another handle of it. The limits and the time to live that are given are stored with the stream, and hold
@@ -300,13 +304,14 @@ class ScopeCalls(Held[Any]):
             codec: Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.
             max_len: How many events the stream keeps. Default: the stored limit, or 1,000,000.
             max_bytes: How many bytes of events the stream keeps. Default: the stored limit, or 256 MiB.
-            max_age: How long events are kept; 0 means for ever. Older ones are not delivered, and are reported as a gap. They wait for a group only if `when_behind` was given as `keep` or `reject`. In seconds. Default: the stored limit, or for ever.
+            max_age: How long events are kept; 0 means for ever. Older ones are not delivered, and are reported as a gap. But a group gets all that it has not acknowledged, unless `when_behind` is `skip`. In seconds. Default: the stored limit, or for ever.
             when_behind: What happens if the stream is full and a group has not acknowledged the oldest events. `keep` (the default) keeps them, up to four times the limits; then a publish fails with `LimitedError`. `skip` removes them, and the group gets a gap. `reject` keeps them, and a publish fails with `LimitedError` at once.
             inspect: It is opened as an operator's tool needs it: only if it exists, whatever options and codec it has, and also by a user who may only read.
             ttl: The time to live of the whole stream, from its creation on. After it, the stream is destroyed with its events and groups. In seconds. Default: the stored one, or none.
             sliding_ttl: A time to live of the whole stream that each publish renews. In seconds. Default: the stored one, or none.
             persist: Removes the time to live of the whole stream.
             parts: Divides a new stream into 1 to 128 parts, which a Redis Cluster spreads over its shards. The key of an event decides its part, and order holds within a key. Another number than the stored one is refused. Default: the stored number, or 1.
+            store_limits: Stores the limits when the stream is opened, even if that removes events. Otherwise a limit that is lower than the stream's waits until this handle publishes, unless the stream has parts or these options name a time to live.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces), if the
         stream has another codec; `ClosedError`, `TimeoutError`, `UnavailableError`.
@@ -334,6 +339,7 @@ class ScopeCalls(Held[Any]):
                     sliding_ttl,
                     persist,
                     parts,
+                    store_limits,
                 ],
             )
         )

@@ -37,6 +37,12 @@ class KindOptions(TypedDict, total=False):
     """The kind of a task that is added for each dead letter, with its payload, version, tenant and headers. Empty
     text ends that. Default: what a worker has stored before.
     """
+    exact_replay: bool | None
+    """If true, a run after `postpone` is a replay: it gets caught errors again, and adds no task twice. No step
+    begins after a cancel, and a closing worker begins none either. If false, each retry runs failed steps again.
+    Default: true with `compensates` or `on_dead`, and for a handler that uses a mailbox, a detached child, or the
+    timeout or the pauses of a step or child.
+    """
 
 
 class ScheduleOptions(TypedDict, total=False):

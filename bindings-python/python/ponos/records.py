@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "c33559a3dc819101"
+SCHEMA = "fcdb394846e1318e"
 
 
 class Announcement(Data, Generic[V]):

@@ -31,6 +31,7 @@ var functions = map[string]any{
 	"keep_checkpoints bool": ponos.KeepCheckpoints,
 	"compensates bool":      ponos.Compensates,
 	"on_dead String":        ponos.OnDead,
+	"exact_replay bool":     ponos.ExactReplay,
 	"filter key":            ponos.Exactly,
 	"filter prefix":         ponos.Prefix,
 	"part": func(l *ponos.Limiter, key string, cost int) ponos.Take {

@@ -105,6 +105,7 @@ var options = map[string]any{
 	"slots u32":                ponos.Slots,
 	"spread_tenants bool":      ponos.SpreadTenants,
 	"stand_in bool":            ponos.StandIn,
+	"store_limits bool":        ponos.StoreLimits,
 	"task_id String":           ponos.TaskID,
 	"tenant String":            ponos.Tenant,
 	"then_delay Duration":      ponos.ThenDelay,
