@@ -154,7 +154,10 @@ impl Retry {
             terminal::note(&format!("the task {id:?}: {}", repeat.text));
         }
         let is_by_filter = self.change.ids.is_empty() && !tasks.is_empty();
-        if !is_by_filter && repeats.iter().all(|(_, repeat)| repeat.is_meant && !terminal::confirm::can_ask())
+        // A script that names its tasks has never needed `--yes`, except with the flags that came together with this question.
+        let needs_yes = |repeat: &Repeat| (self.as_new || self.forget_errors) && !repeat.is_meant;
+        if !is_by_filter
+            && repeats.iter().all(|(_, repeat)| !needs_yes(repeat) && !terminal::confirm::can_ask())
         {
             return Ok(!confirm.dry_run);
         }
