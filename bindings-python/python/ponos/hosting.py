@@ -25,6 +25,7 @@ from .run import Run, blame
 from .task_branches import TaskWait
 from .thread_branches import ThreadWait
 from .thread_job import adopter
+from .values.annotations import signature_of
 from .values.declared import Declared
 from .values.hints import usable_hint
 
@@ -59,6 +60,7 @@ __all__ = [
     "run_in_own_loop",
     "runner_of",
     "set_timed",
+    "signature_of",
     "stand_in",
     "task_codec",
     "unwind",

@@ -1,7 +1,10 @@
 """The system calls on Windows, whose default event loop has neither `add_reader` nor `add_signal_handler`."""
 
+import ctypes
 import signal
 import socket
+import sys
+import threading
 from asyncio import AbstractEventLoop, CancelledError
 from collections.abc import Callable
 from contextlib import suppress
@@ -10,6 +13,13 @@ from ..errors import InvalidError
 
 READ_BYTES = 64
 SIGNAL_POLL_SECONDS = 0.25
+
+#: The console is closed, or the system or container shuts down. Python has no signal for these events.
+CTRL_CLOSE_EVENT = 2
+CTRL_SHUTDOWN_EVENT = 6
+
+#: Windows calls these until the process ends, so they must not be freed.
+_console_handlers: list[object] = []
 
 
 def after_fork(function: Callable[[], object]) -> None:
@@ -42,7 +52,7 @@ def on_readable(loop: AbstractEventLoop, descriptor: int, callback: Callable[[],
 
 
 def on_stop_signals(loop: AbstractEventLoop, callback: Callable[[int], object]) -> None:
-    """Calls back with the number of each Ctrl-C or Ctrl-Break."""
+    """Calls back with the number of each Ctrl-C or Ctrl-Break, and with SIGTERM for a closed console or a shutdown."""
 
     def handle(number: int, _frame: object) -> None:
         if not loop.is_closed():
@@ -54,4 +64,21 @@ def on_stop_signals(loop: AbstractEventLoop, callback: Callable[[int], object]) 
 
     for name in ("SIGTERM", "SIGINT", "SIGBREAK"):
         signal.signal(signal.Signals[name], handle)
+    _on_last_event(lambda: handle(signal.SIGTERM, None))
     keep_waking()
+
+
+def _on_last_event(callback: Callable[[], object]) -> None:
+    """Calls back, on a thread of its own, for the events after which Windows ends the process."""
+
+    def handle(event: int) -> bool:
+        if event not in (CTRL_CLOSE_EVENT, CTRL_SHUTDOWN_EVENT):
+            return False
+        callback()
+        # Windows ends the process as soon as this returns, or else after its own time limit.
+        return threading.Event().wait()
+
+    if sys.platform == "win32":
+        handler = ctypes.WINFUNCTYPE(ctypes.c_int, ctypes.c_ulong)(handle)
+        _console_handlers.append(handler)
+        ctypes.windll.kernel32.SetConsoleCtrlHandler(handler, True)

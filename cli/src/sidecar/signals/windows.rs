@@ -1,21 +1,35 @@
-//! Ctrl-C and Ctrl-Break.
+//! Ctrl-C, Ctrl-Break, a closed console, and the shutdown of the system or container.
+//!
+//! After the last two, Windows ends the process when its own time limit is over.
 
 use std::io;
 
-use tokio::signal::windows::{CtrlBreak, CtrlC, ctrl_break, ctrl_c};
+use tokio::signal::windows::{self, CtrlBreak, CtrlC, CtrlClose, CtrlShutdown};
 
-pub(crate) struct Signals(CtrlC, CtrlBreak);
+pub(crate) struct Signals {
+    ctrl_c: CtrlC,
+    ctrl_break: CtrlBreak,
+    close: CtrlClose,
+    shutdown: CtrlShutdown,
+}
 
 impl Signals {
-    /// Takes both over.
+    /// Takes all of them over.
     pub(crate) fn catch() -> io::Result<Self> {
-        Ok(Self(ctrl_c()?, ctrl_break()?))
+        Ok(Self {
+            ctrl_c: windows::ctrl_c()?,
+            ctrl_break: windows::ctrl_break()?,
+            close: windows::ctrl_close()?,
+            shutdown: windows::ctrl_shutdown()?,
+        })
     }
 
     pub(crate) async fn next(&mut self) {
         tokio::select! {
-            _ = self.0.recv() => {}
-            _ = self.1.recv() => {}
+            _ = self.ctrl_c.recv() => {}
+            _ = self.ctrl_break.recv() => {}
+            _ = self.close.recv() => {}
+            _ = self.shutdown.recv() => {}
         }
     }
 }
