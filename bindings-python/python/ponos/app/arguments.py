@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import re
 from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from functools import cached_property
 from inspect import Parameter, Signature
@@ -54,8 +55,10 @@ class Arguments:
             return Any
         try:
             return get_type_hints(SimpleNamespace(__annotations__={"it": annotation}), self._names)["it"]
-        except (NameError, AttributeError, SyntaxError, TypeError):
-            return Job if "Job" in str(annotation) else None
+        except Exception:  # noqa: BLE001 (an annotation may be any expression)
+            # The text of a forward reference also names its function.
+            written = re.sub(r"owner=<.*?>", "", str(annotation))
+            return Job if "Job" in written else None
 
     @cached_property
     def _types(self) -> dict[str, hosting.Declared]:
@@ -124,14 +127,14 @@ def _signature(function: Callable[..., object]) -> Signature:
     """That of the outermost wrapper that names its parameters: a decorator may take a job and pass on something else."""
     while True:
         try:
-            signature = inspect.signature(function, follow_wrapped=False)
+            signature = hosting.signature_of(function, follow_wrapped=False)
         except ValueError:  # it is built in
             return Signature([Parameter("job", Parameter.POSITIONAL_ONLY)])
         passes_on = all(each.kind in STARRED for each in signature.parameters.values())
         if not passes_on or not hasattr(function, "__wrapped__"):
             return signature
         if inspect.ismethod(function):
-            return inspect.signature(function)
+            return hosting.signature_of(function)
         function = function.__wrapped__
 
 

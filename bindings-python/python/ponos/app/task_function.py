@@ -326,7 +326,7 @@ def explain_missing_methods(handler: object, kind: str) -> None:
 
 def _refuse_method(handler: Any, kind: str, method: str, /, *_args: object, **_named: object) -> None:
     name = handler.__name__
-    parameter = next(iter(inspect.signature(handler).parameters), "job")
+    parameter = next(iter(hosting.signature_of(handler).parameters), "job")
     example = "job: ponos.Job, user_id: int" if parameter == "job" else f"{parameter}: str"
     raise AttributeError(
         f"{name} has no {method}, because its parameter {parameter} gets the job: annotate its arguments, "

@@ -9,6 +9,8 @@ from functools import lru_cache
 from types import NoneType, UnionType
 from typing import Annotated, Any, Final, TypeVar, Union, cast, get_args, get_origin, get_type_hints
 
+from .annotations import annotations_of
+
 #: The types that JSON has beside arrays and objects.
 SCALARS = frozenset({str, int, float, bool, NoneType})
 
@@ -72,7 +74,7 @@ def field_hints(hint: Any) -> dict[str, Any]:
     """The types of the fields of a dataclass, a named tuple or a `TypedDict`."""
     kind = class_of(hint)
     written = (
-        {field.name: field.type for field in fields(kind)} if is_dataclass(kind) else kind.__annotations__
+        {field.name: field.type for field in fields(kind)} if is_dataclass(kind) else annotations_of(kind)
     )
     try:
         hints = get_type_hints(kind)

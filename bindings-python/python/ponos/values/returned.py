@@ -8,6 +8,7 @@ from functools import partial
 from types import NoneType, SimpleNamespace
 from typing import Any, get_args, get_origin, get_type_hints
 
+from .annotations import annotations_of
 from .hints import unwrapped
 
 
@@ -16,7 +17,7 @@ def returned(function: Any) -> Any:
     function = inspect.unwrap(function)
     if isinstance(function, partial):
         return returned(function.func)
-    hint = getattr(function, "__annotations__", {}).get("return", Any)
+    hint = annotations_of(function).get("return", Any)
     if not isinstance(hint, type):
         hint = _evaluated(hint, function)
     if get_origin(hint) in (Awaitable, Coroutine) and get_args(hint):

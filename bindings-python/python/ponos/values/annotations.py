@@ -1,0 +1,40 @@
+"""Reads annotations without failing on one that cannot be evaluated.
+
+From Python 3.14 on, such an annotation needs no quotes, and raises when it is read. Here it becomes a forward reference or a text.
+"""
+
+import inspect
+import sys
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any
+
+if sys.version_info >= (3, 14):
+    from annotationlib import Format, get_annotations
+
+    def annotations_of(owner: Any) -> dict[str, Any]:
+        """Those of a function or a class."""
+        # An annotation may be any expression, and only a missing name is sure to become a forward reference.
+        with suppress(Exception):
+            return get_annotations(owner, format=Format.FORWARDREF)
+        with suppress(TypeError):
+            return get_annotations(owner, format=Format.STRING)
+        return {}
+
+    def signature_of(function: Callable[..., object], follow_wrapped: bool = True) -> inspect.Signature:
+        """As `inspect.signature`."""
+        with suppress(Exception):
+            return inspect.signature(
+                function, follow_wrapped=follow_wrapped, annotation_format=Format.FORWARDREF
+            )
+        return inspect.signature(function, follow_wrapped=follow_wrapped, annotation_format=Format.STRING)
+
+else:
+
+    def annotations_of(owner: Any) -> dict[str, Any]:
+        """Those of a function or a class."""
+        return getattr(owner, "__annotations__", {})
+
+    def signature_of(function: Callable[..., object], follow_wrapped: bool = True) -> inspect.Signature:
+        """As `inspect.signature`."""
+        return inspect.signature(function, follow_wrapped=follow_wrapped)
