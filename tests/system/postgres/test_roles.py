@@ -161,6 +161,25 @@ def test_blanket_rights_are_reported_and_grant_to_takes_them_away(db, client):
     assert finding(client, "rights").severity == "ok"
 
 
+@pytest.mark.parametrize("rights", ["producer", "reader", "worker"])
+def test_after_grant_to_a_role_can_lock_no_table_and_no_view(db, client, rights):
+    client.pool("jobs")
+    role, login = db.add_role("analyst")
+    db.rows(f"GRANT ALL ON ALL TABLES IN SCHEMA {db.schema} TO {role}")
+    db.rows("SELECT ponos.grant_to(%s, %s)", role, rights)
+    for relation in ("commits", "tasks"):
+        with db.connect(login) as connection, pytest.raises(psycopg.errors.InsufficientPrivilege):
+            connection.execute(f"BEGIN; LOCK TABLE {db.schema}.{relation}")
+
+
+def test_any_right_but_reading_is_reported(db, client):
+    client.pool("jobs")
+    role, _ = db.add_role("analyst")
+    has_maintain = db.rows("SELECT FROM pg_roles WHERE rolname = 'pg_maintain'") != []
+    db.rows(f"GRANT {'MAINTAIN' if has_maintain else 'REFERENCES'} ON {db.schema}.commits TO {role}")
+    assert role in finding(client, "rights").message
+
+
 def test_default_privileges_give_no_function(db):
     role, login = db.add_role("web")
     db.rows(f"CREATE SCHEMA {db.schema}; GRANT USAGE ON SCHEMA {db.schema} TO {role}")

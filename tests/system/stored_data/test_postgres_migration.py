@@ -32,3 +32,18 @@ def test_a_worker_runs_before_and_after_the_migration_which_leaves_a_current_sch
             assert later.check()[0].severity == "ok"
             assert [client.map("visits").incr("n").value for client in (later, earlier)] == [2, 3]
     assert server.sql(ROUTINES, old).splitlines() == server.sql(ROUTINES, new).splitlines()
+
+
+def test_the_migration_of_format_2_takes_what_its_grant_to_has_left(caplog):
+    server = saved_postgres.server()
+    url = saved_postgres.empty_database()
+    saved_postgres.restore(fixture.RELEASES / "0.4.0.dump", url)
+    server.sql("CREATE ROLE analyst; GRANT ALL ON ALL TABLES IN SCHEMA ponos TO analyst", url)
+    server.sql("SELECT ponos.grant_to('analyst', 'worker')", url)
+    with ponos.sync.open(f"{url}?timeout=60s&options=-c%20role%3Danalyst") as worker:
+        assert worker.map("visits").incr("n").value == 1
+    assert "older format" not in caplog.text
+    ponos.sync.open(url, timeout=60).close()
+    assert server.sql("SELECT ponos.check_format(2)", url) == "3"
+    rights = "SELECT privilege_type FROM pg_class, aclexplode(relacl) WHERE oid = 'ponos.commits'::regclass"
+    assert server.sql(f"{rights} AND grantee = 'analyst'::regrole", url) == "SELECT"

@@ -6,7 +6,7 @@ use ponos_model::error::{Result, quoted};
 
 use crate::database::Database;
 use crate::obstacles::Obstacles;
-use crate::schema::FORMAT;
+use crate::schema::{FORMAT, PROTOCOL_FORMAT};
 
 /// From this many transactions on, a snapshot is old enough to bloat tables.
 const OLD_SNAPSHOT: u64 = 1_000_000;
@@ -87,7 +87,7 @@ pub(crate) async fn findings(database: &Database, format: i32) -> Result<Vec<Fin
         ("notifications", notifications(&facts, database.can_listen().await)),
         ("isolation", isolation(&facts)),
         ("requests", requests(&facts)),
-        ("rights", rights(&facts)),
+        ("rights", rights(&facts, format)),
     ];
     let link = database.connector.link().await?;
     let refusal = link.refusal_of_second(&database.connector.targets().main).await;
@@ -194,7 +194,7 @@ fn requests(facts: &Facts) -> Judgement {
 fn version(facts: &Facts, format: i32) -> Judgement {
     let server =
         format!("the server has version {:.20}", facts.version.split(' ').next().unwrap_or_default());
-    if format >= FORMAT {
+    if format >= PROTOCOL_FORMAT {
         return fine(&server);
     }
     (
@@ -204,11 +204,15 @@ fn version(facts: &Facts, format: i32) -> Judgement {
     )
 }
 
-fn rights(facts: &Facts) -> Judgement {
+fn rights(facts: &Facts, format: i32) -> Judgement {
     let Some(roles) = &facts.roles_with_excess else {
         return fine("roles have only the rights that grant_to gives");
     };
-    let remedy = "call grant_to for each role that uses the schema, and revoke the rights of all others";
+    let remedy = if format >= FORMAT {
+        "call grant_to for each role that uses the schema, and revoke the rights of all others"
+    } else {
+        "run the output of `ponos sql`, call grant_to for each role that uses the schema, and revoke the rights of all others"
+    };
     (
         Severity::Warning,
         format!("these roles have more rights than grant_to gives: {}", quoted(roles)),

@@ -5,7 +5,7 @@ use ponos_model::error::{Error, ErrorCode, Result, quoted};
 use tokio_postgres::Row;
 
 use crate::database::Database;
-use crate::schema::{self, FORMAT};
+use crate::schema::{self, FORMAT, PROTOCOL_FORMAT};
 use crate::test_clock::TestClock;
 
 /// Returns the format of the schema, after creating or migrating it if that is needed and allowed.
@@ -62,6 +62,9 @@ async fn migrate(database: &Database, is_allowed: bool) -> Result<i32> {
             Ok(()) => return Ok(FORMAT),
             Err(failure) => error = Some(failure.to_string()),
         }
+    }
+    if format >= PROTOCOL_FORMAT {
+        return Ok(format);
     }
     log!(
         warn,

@@ -8,8 +8,11 @@ use ponos_applier::server::{Flags, LONG_POLL_TIME, MAX_BUSY_TIME, VACANT};
 use ponos_model::error::{Error, Result};
 use ponos_store::machine::requests::Request;
 
-/// The format of the schemas that this release creates. It also works on format 1, which has the same tables.
-pub(crate) const FORMAT: i32 = 2;
+/// The format of the schemas that this release creates. It also works on formats 1 and 2, which have the same tables.
+pub(crate) const FORMAT: i32 = 3;
+
+/// The oldest format that has all that a client calls. Format 3 has changed only `grant_to`.
+pub(crate) const PROTOCOL_FORMAT: i32 = 2;
 
 // Some tools for migrations take `?`, `%` and `:name` for parameters, so these files have none.
 const SCRIPT: &str = include_str!("sql/script.sql");
@@ -67,6 +70,7 @@ pub(crate) fn expand(sql: &str, schema: &str) -> String {
     sql.replace("ponos.", &format!("{quoted}."))
         .replace("SCHEMA_NAME", &quoted)
         .replace("CHANNEL", &channel(schema))
+        .replace("PROTOCOL_NUMBER", &PROTOCOL_FORMAT.to_string())
         .replace("FORMAT_NUMBER", &FORMAT.to_string())
         .replace("VACANT_MS", &VACANT.as_millis().to_string())
         .replace("MAX_BUSY_MS", &MAX_BUSY_TIME.as_millis().to_string())

@@ -60,7 +60,7 @@ impl TestClock {
             )));
         }
         let call = format!(
-            "SELECT ponos.attach_test_clock(FORMAT_NUMBER, {}, {})",
+            "SELECT ponos.attach_test_clock(PROTOCOL_NUMBER, {}, {})",
             process_token(),
             process_lead_ms()
         );

@@ -16,7 +16,7 @@ SELECT facts.*,
         UNION ALL
         SELECT acl.grantee FROM pg_class c, aclexplode(c.relacl) acl
         WHERE c.relnamespace = 'SCHEMA_NAME'::regnamespace AND c.relkind IN ('r', 'v') AND acl.grantee <> c.relowner
-            AND (acl.grantee = 0 OR (c.relkind = 'r' AND acl.privilege_type IN ('INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'TRIGGER'))
+            AND (acl.grantee = 0 OR acl.privilege_type <> 'SELECT'
                 OR (has_function_privilege(acl.grantee, 'ponos.enqueue'::regproc, 'EXECUTE')
                     AND NOT has_function_privilege(acl.grantee, 'ponos.read_rows'::regproc, 'EXECUTE')))
     ) excess) AS roles_with_excess

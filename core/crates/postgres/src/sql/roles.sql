@@ -11,6 +11,7 @@ END $$;
 CREATE FUNCTION ponos.revoke_blanket_rights(roles oid[]) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     grantee regrole;
+    excess record;
 BEGIN
     IF ponos.is_open_to_all() THEN
         REVOKE ALL ON ALL ROUTINES IN SCHEMA SCHEMA_NAME FROM PUBLIC;
@@ -20,17 +21,20 @@ BEGIN
     LOOP
         EXECUTE concat('REVOKE ALL ON ALL ROUTINES IN SCHEMA SCHEMA_NAME FROM ', grantee, ' CASCADE');
     END LOOP;
-    FOR grantee IN SELECT DISTINCT acl.grantee FROM pg_class c, aclexplode(c.relacl) acl
-        WHERE c.relnamespace = 'SCHEMA_NAME'::regnamespace AND c.relkind <> 'v' AND acl.grantee <> c.relowner
-            AND (acl.grantee = 0 OR (acl.grantee = ANY (roles) AND acl.privilege_type <> 'SELECT'))
+    IF EXISTS (SELECT FROM pg_class c, aclexplode(c.relacl) acl
+        WHERE c.relnamespace = 'SCHEMA_NAME'::regnamespace AND c.relkind <> 'v' AND acl.grantee = 0)
+    THEN
+        REVOKE ALL ON ALL TABLES IN SCHEMA SCHEMA_NAME FROM PUBLIC;
+        REVOKE ALL ON ALL SEQUENCES IN SCHEMA SCHEMA_NAME FROM PUBLIC;
+    END IF;
+    -- The server says which rights there are, because new versions add some. Views count too: a lock on one locks its tables.
+    FOR excess IN SELECT c.oid::regclass AS relation, acl.grantee::regrole AS holder, string_agg(DISTINCT acl.privilege_type, ', ') AS rights
+        FROM pg_class c, aclexplode(c.relacl) acl
+        WHERE c.relnamespace = 'SCHEMA_NAME'::regnamespace AND acl.grantee <> c.relowner AND acl.grantee = ANY (roles)
+            AND acl.privilege_type <> 'SELECT'
+        GROUP BY 1, 2
     LOOP
-        IF grantee = 0 THEN
-            REVOKE ALL ON ALL TABLES IN SCHEMA SCHEMA_NAME FROM PUBLIC;
-            REVOKE ALL ON ALL SEQUENCES IN SCHEMA SCHEMA_NAME FROM PUBLIC;
-        ELSE
-            EXECUTE concat('REVOKE INSERT, UPDATE, DELETE, TRUNCATE, REFERENCES, TRIGGER ON ALL TABLES IN SCHEMA SCHEMA_NAME FROM ', grantee, ' CASCADE');
-            EXECUTE concat('REVOKE USAGE, UPDATE ON ALL SEQUENCES IN SCHEMA SCHEMA_NAME FROM ', grantee, ' CASCADE');
-        END IF;
+        EXECUTE concat('REVOKE ', excess.rights, ' ON ', excess.relation, ' FROM ', excess.holder, ' CASCADE');
     END LOOP;
     -- They only decode what this role may read anyway.
     GRANT EXECUTE ON FUNCTION ponos.number_at, ponos.name_end, ponos.text_of, ponos.name_at, ponos.payload_of TO pg_read_all_data;

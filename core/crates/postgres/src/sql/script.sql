@@ -32,6 +32,14 @@ IF is_new THEN
     RETURN;
 END IF;
 
+-- In format 2, grant_to has taken all blanket rights but MAINTAIN, which Postgres 17 has added.
+PERFORM ponos.revoke_blanket_rights(ARRAY(
+    SELECT acl.grantee FROM pg_catalog.pg_class c, aclexplode(c.relacl) acl
+    WHERE c.oid = 'ponos.commits'::regclass AND acl.privilege_type <> 'SELECT'
+    GROUP BY 1 HAVING bool_and(acl.privilege_type = 'MAINTAIN')
+    INTERSECT
+    SELECT acl.grantee FROM pg_catalog.pg_proc p, aclexplode(p.proacl) acl WHERE p.oid = 'ponos.read_rows'::regproc));
+
 -- The routines that a migration adds get the owner of the others, and the rights of the one that they go with.
 FOR item IN SELECT p.oid::regprocedure AS routine, c.relowner::regrole AS owner FROM pg_catalog.pg_proc p, pg_catalog.pg_class c
     WHERE c.oid = 'ponos.format'::regclass AND p.pronamespace = c.relnamespace AND p.oid <> ALL (old_routines)

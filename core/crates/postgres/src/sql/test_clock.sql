@@ -22,7 +22,7 @@ END $$;
 CREATE FUNCTION ponos.attach_test_clock(client_format integer, process bigint, process_lead bigint) RETURNS void
 LANGUAGE plpgsql AS_OWNER SET lock_timeout = 500 AS $$
 BEGIN
-    IF client_format <> FORMAT_NUMBER THEN
+    IF client_format <> PROTOCOL_NUMBER THEN
         PERFORM ponos.refuse('the schema SCHEMA_NAME has the test clock of another release: drop it');
     END IF;
     PERFORM pg_advisory_xact_lock(hashtext('ponos test clock'), hashtext('SCHEMA_NAME'));
