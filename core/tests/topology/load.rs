@@ -9,7 +9,9 @@ use futures_util::future::join_all;
 use ponos::pool::{Handlers, Job};
 use ponos::stream::{Item, Message, ReaderOptions, Start};
 use ponos::{Map, Ponos, Pool, Result, StepBuilder, Stream};
-use ponos_test_support::{Cluster, Log, RedisServer, STEADY, Sentinels, real_time_bound, soon, until};
+use ponos_test_support::{
+    Cluster, Log, RedisServer, STEADY, Sentinels, real_time_bound, report_skip, soon, until,
+};
 
 use super::{eventually, warnings};
 
@@ -317,6 +319,22 @@ async fn slot_moves_end_soon_and_lose_nothing() -> Result<()> {
     let url = cluster.url();
     let move_slot = |cluster: &mut Cluster, _| {
         cluster.begin_move("b").finish();
+        Instant::now()
+    };
+    run(cluster, &url, setting("PONOS_MOVES", 6), false, move_slot).await
+}
+
+#[tokio::test]
+#[ignore = "make test-full: it has a bound in real time"]
+async fn atomic_slot_moves_end_soon_and_lose_nothing() -> Result<()> {
+    let cluster = Cluster::start(0, STEADY);
+    if !cluster.has_atomic_moves() {
+        report_skip("it needs Redis 8.4 or Valkey 9");
+        return Ok(());
+    }
+    let url = cluster.url();
+    let move_slot = |cluster: &mut Cluster, _| {
+        cluster.move_atomically("b");
         Instant::now()
     };
     run(cluster, &url, setting("PONOS_MOVES", 6), false, move_slot).await

@@ -228,21 +228,48 @@ impl Cluster {
         });
     }
 
+    /// The primary of the shard after that of a scope.
+    fn next_primary(&self, scope: &str) -> &RedisServer {
+        let mut next_shard =
+            self.nodes.iter().skip((self.primary(scope) + 1) % self.shards).step_by(self.shards);
+        next_shard.find(|node| node.is_primary()).expect("a primary")
+    }
+
+    /// Whether its servers can move a slot atomically, as Redis 8.4 and Valkey 9 can.
+    #[must_use]
+    pub fn has_atomic_moves(&self) -> bool {
+        self.has_command("cluster|migration") || self.has_command("cluster|migrateslots")
+    }
+
+    fn has_command(&self, name: &str) -> bool {
+        self.nodes[0].command(&["COMMAND", "INFO", name]).contains(name)
+    }
+
+    /// Moves the slot of a scope to the next shard, atomically.
+    ///
+    /// # Panics
+    /// If the servers [cannot](Self::has_atomic_moves).
+    pub fn move_atomically(&self, scope: &str) {
+        let (slot, from, to) = (self.slot(scope), &self.nodes[self.primary(scope)], self.next_primary(scope));
+        if self.has_command("cluster|migration") {
+            to.run(&format!("CLUSTER MIGRATION IMPORT {slot} {slot}"));
+        } else {
+            from.run(&format!("CLUSTER MIGRATESLOTS SLOTSRANGE {slot} {slot} NODE {}", to.node_id()));
+        }
+        let redirect = format!("-MOVED {slot} 127.0.0.1:{}\r\n", to.port());
+        let others = || self.nodes.iter().filter(|node| node.port() != to.port());
+        wait("the news of a move", || others().all(|node| node.command(&["EXISTS", scope]) == redirect));
+        // A server refuses to take a slot whose old keys it is still deleting.
+        wait("the end of a move", || from.run(&format!("CLUSTER COUNTKEYSINSLOT {slot}")).starts_with(":0"));
+    }
+
     /// Begins to move the slot of a scope to the next shard, key by key.
     ///
     /// # Panics
     /// If that shard has no primary.
     #[must_use]
     pub fn begin_move(&self, scope: &str) -> SlotMove<'_> {
-        let (slot, from) = (self.slot(scope), self.primary(scope));
-        let to = self
-            .nodes
-            .iter()
-            .skip((from + 1) % self.shards)
-            .step_by(self.shards)
-            .find(|node| node.is_primary())
-            .expect("a primary");
-        let from = &self.nodes[from];
+        let (slot, from, to) = (self.slot(scope), &self.nodes[self.primary(scope)], self.next_primary(scope));
         to.run(&format!("CLUSTER SETSLOT {slot} IMPORTING {}", from.node_id()));
         from.run(&format!("CLUSTER SETSLOT {slot} MIGRATING {}", to.node_id()));
         SlotMove { cluster: self, slot, from, to }

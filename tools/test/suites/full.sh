@@ -4,25 +4,36 @@
 export PONOS_RELEASED=$PWD/target/released
 export PONOS_SERVERS=$PWD/target/servers
 
+unpack_release() {
+    rm -rf "$PONOS_RELEASED/source"
+    mkdir -p "$PONOS_RELEASED/source"
+    git archive "$1" | tar --extract --touch --directory "$PONOS_RELEASED/source"
+}
+
 # released COMMIT: installs the wheel of an earlier release, built from the history of this repository.
 released() {
     local home=$PONOS_RELEASED/$1 source=$PONOS_RELEASED/source
     if "$home/bin/python" -c 'import ponos' 2>/dev/null; then return; fi
-    rm -rf "$source"
-    mkdir -p "$source"
-    git archive "$1" | tar --extract --touch --directory "$source"
+    unpack_release "$1"
     python3 -m venv --clear "$home"
     CARGO_TARGET_DIR=$PONOS_RELEASED/target .venv/bin/maturin build --profile dev --strip \
         --manifest-path "$source/bindings-python/Cargo.toml" --interpreter "$home/bin/python" --out "$home/wheel"
     "$home/bin/pip" install --quiet "$home"/wheel/*.whl
 }
 
-# on_server PACKAGE: the tests of the engine, on the newest build of a server that conda-forge has.
+# released_go COMMIT: puts the Go module of an earlier release, with its library, beside the wheel that `released` has installed.
+released_go() {
+    local module=$PONOS_RELEASED/$1/go
+    if [ -d "$module" ]; then return; fi
+    unpack_release "$1"
+    PONOS_PROFILE=dev CARGO_TARGET_DIR=$PONOS_RELEASED/target "$PONOS_RELEASED/source/tools/go-library.sh"
+    mv "$PONOS_RELEASED/source/bindings-go" "$module"
+}
+
+# on_server PACKAGE VERSION: the tests of the engine, on the newest build of a major version that conda-forge has.
 on_server() {
-    local home=$PWD/target/servers/$1
-    if [ ! -x "$home/bin/$1" ]; then
-        micromamba create --yes --quiet --prefix "$home" --channel conda-forge "$1"
-    fi
+    local home=$PONOS_SERVERS/$1-$2
+    from_conda "$home" "$1" "$1=$2"
     export PONOS_REDIS_SERVER=$home/bin/$1
     "$PONOS_REDIS_SERVER" --version
     rust_tests --filterset 'kind(test) and test(/^(engine::conformance|engine::scripts|formats|topology)::/)'
@@ -30,9 +41,18 @@ on_server() {
     test_python tests/system/stored_data
 }
 
-# The tests of Postgres, on the newest server that conda-forge has.
+# on_python VERSION: the quick tests of the binding, and those of annotations, on the installed wheel.
+on_python() {
+    local home=$PONOS_SERVERS/python-$1
+    from_conda "$home" python "python=$1"
+    "$home/bin/python" -m venv --clear "$home/venv"
+    "$home/venv/bin/pip" install --quiet target/packages/*.whl -r tools/setup/requirements/pytest.txt
+    PONOS_TIER='test' "$home/venv/bin/python" -m pytest -p no:cacheprovider bindings-python/tests
+    "$home/venv/bin/python" -m pytest -p no:cacheprovider bindings-python/tests/test_lazy_annotations.py
+}
+
 on_newest_postgres() {
-    from_conda "$PONOS_SERVERS/postgres" postgres postgresql
+    from_conda "$PONOS_SERVERS/postgres" postgres postgresql=18
     export PONOS_POSTGRES_BIN=$PONOS_SERVERS/postgres/bin
     "$PONOS_POSTGRES_BIN/postgres" --version
     PONOS_TIER='' test_python tests/system/postgres
@@ -42,7 +62,7 @@ on_newest_postgres() {
 # drill_on SERVER: all events on the oldest Postgres or on the newest. pg_upgrade goes to the newest.
 drill_on() {
     from_conda "$PONOS_SERVERS/postgres-14" postgres postgresql=14
-    from_conda "$PONOS_SERVERS/postgres" postgres postgresql
+    from_conda "$PONOS_SERVERS/postgres" postgres postgresql=18
     export PONOS_POSTGRES_BIN=$PONOS_SERVERS/$1/bin PONOS_NEWER_POSTGRES_BIN=$PONOS_SERVERS/postgres/bin
     test_python tests/system/administration/test_drill.py::test_on_postgres
 }
