@@ -24,9 +24,14 @@ PROGRAMS = {
 async def order(receipt: Receipt) -> int:
     return receipt["n"]
 """,
-    "a missing attribute, and an expression that fails": """
+    "a missing attribute": """
 @app.task(retries=0)
-async def order(receipt: datetime.Receipt, other: 1 / 0 = None) -> int:
+async def order(receipt: datetime.Receipt) -> int:
+    return receipt["n"]
+""",
+    "a text in a union": """
+@app.task(retries=0)
+async def order(job: ponos.Job, receipt: "Receipt" | None, *, copies: int = 1) -> int:
     return receipt["n"]
 """,
     "a class that is defined below": """

@@ -10,6 +10,8 @@ from contextlib import suppress
 from typing import Any
 
 if sys.version_info >= (3, 14):
+    from types import FunctionType, MethodType
+
     from annotationlib import Format, get_annotations
 
     def annotations_of(owner: Any) -> dict[str, Any]:
@@ -17,7 +19,7 @@ if sys.version_info >= (3, 14):
         # An annotation may be any expression, and only a missing name is sure to become a forward reference.
         with suppress(Exception):
             return get_annotations(owner, format=Format.FORWARDREF)
-        with suppress(TypeError):
+        with suppress(Exception):
             return get_annotations(owner, format=Format.STRING)
         return {}
 
@@ -27,7 +29,25 @@ if sys.version_info >= (3, 14):
             return inspect.signature(
                 function, follow_wrapped=follow_wrapped, annotation_format=Format.FORWARDREF
             )
-        return inspect.signature(function, follow_wrapped=follow_wrapped, annotation_format=Format.STRING)
+        with suppress(Exception):
+            return inspect.signature(function, follow_wrapped=follow_wrapped, annotation_format=Format.STRING)
+        # Python cannot even quote an expression of constants that fails, such as `"Cart" | None`.
+        return inspect.signature(_without_annotations(function, follow_wrapped), follow_wrapped=False)
+
+    def _without_annotations(function: Callable[..., object], follow_wrapped: bool) -> Callable[..., object]:
+        if isinstance(function, MethodType):
+            return MethodType(_without_annotations(function.__func__, follow_wrapped), function.__self__)
+        if follow_wrapped:
+            function = inspect.unwrap(function)
+        if not isinstance(function, FunctionType):
+            return function
+        return FunctionType(
+            function.__code__,
+            function.__globals__,
+            argdefs=function.__defaults__,
+            closure=function.__closure__,
+            kwdefaults=function.__kwdefaults__,
+        )
 
 else:
 
