@@ -7,7 +7,7 @@ import pytest
 
 HEAD = """
 import asyncio, dataclasses, datetime, functools, typing
-import ponos
+import msgspec, ponos
 if typing.TYPE_CHECKING:
     from billing import Receipt
 app = ponos.App("memory://", "shop")
@@ -51,6 +51,26 @@ class Cart(typing.TypedDict, total=False):
 async def order(cart: Cart) -> int:
     return cart["n"]
 """,
+    "a field of a struct": """
+class Order(msgspec.Struct, rename={"number": "n"}):
+    number: int
+    receipt: Receipt = None
+class Cart(Order):
+    pass
+@app.task(retries=0)
+async def order(cart: Cart) -> int:
+    codec = ponos.json(Cart)
+    return codec.decode(codec.encode(cart)).number
+""",
+    "a callable object": """
+@dataclasses.dataclass
+class Cart:
+    n: int
+class Shop:
+    async def __call__(self, cart: Cart, receipt: Receipt = None) -> int:
+        return cart.n
+order = app.task("order", retries=0)(Shop())
+""",
     "a function with Job in its name": """
 async def runJob(receipt: Receipt) -> int:
     return receipt["n"]
@@ -81,6 +101,15 @@ async def order(job: ponos.Job, cart: dict) -> int:
     return (await job.once("charge", charge)).n + (await job.once("print", print_receipt))["n"]
 """,
 }
+if sys.version_info >= (3, 12):
+    PROGRAMS["an alias"] = """
+type Receipts = dict[str, Receipt]
+@app.task(retries=0)
+async def order(job: ponos.Job, receipts: Receipts) -> int:
+    async def copy() -> Receipts:
+        return receipts
+    return (await job.once("copy", copy))["n"]
+"""
 
 
 @pytest.mark.tier("ci")

@@ -16,6 +16,7 @@ from .errors import InvalidError
 from .values import models
 from .values.declared import Declared, warn_once
 from .values.hints import is_record
+from .values.restore import has_unknown_name
 from .values.tolerance import Rule, loose, similar, stored
 
 V = TypeVar("V")
@@ -160,7 +161,7 @@ class _Typed(Checked[Any]):
         if rule is stored and hasattr(kind, "model_validate_json"):
             self._write = _write_model
             self._read = models.reader(kind)
-        elif rule is stored and hasattr(kind, "__struct_fields__"):
+        elif rule is stored and hasattr(kind, "__struct_fields__") and not has_unknown_name(kind):
             self._write = msgspec.json.encode
             self._read = msgspec.json.Decoder(kind).decode
 

@@ -22,7 +22,7 @@ class Arguments:
     def __init__(self, function: Callable[..., object], kind: str = "", strict: bool = False) -> None:
         self._kind = kind
         self._strict = strict
-        self._names = getattr(inspect.unwrap(function), "__globals__", {})
+        self._names = _globals_of(function)
         signature = _signature(function)
         parameters = list(signature.parameters.values())
         first, others = next(iter(parameters), None), parameters[1:]
@@ -121,6 +121,13 @@ class Arguments:
             else:
                 break
         return args, named
+
+
+def _globals_of(function: Callable[..., object]) -> dict[str, Any]:
+    """The names for its annotations. Those of a callable object are in the module of its class."""
+    function = inspect.unwrap(function)
+    owner = function if hasattr(function, "__globals__") else type(function).__call__
+    return getattr(owner, "__globals__", {})
 
 
 def _signature(function: Callable[..., object]) -> Signature:

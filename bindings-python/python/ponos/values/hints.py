@@ -65,7 +65,11 @@ def unwrapped(hint: Any) -> Any:
     if hasattr(hint, "__supertype__"):
         return unwrapped(hint.__supertype__)
     if type(class_of(hint)).__name__ == "TypeAliasType":
-        return unwrapped(_filled(hint.__value__, _type_arguments(hint)))
+        try:
+            value = hint.__value__
+        except EVALUATION_ERRORS:
+            return Any
+        return unwrapped(_filled(value, _type_arguments(hint)))
     return hint
 
 

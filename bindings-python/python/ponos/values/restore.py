@@ -84,6 +84,8 @@ def _by_parts(hint: Any, value: Any, tolerance: Tolerance) -> Any:
         return _pydantic(hint, value, tolerance)
     if isinstance(value, dict) and (is_dataclass(kind) or is_typed_dict(kind)):
         return _record(hint, value, tolerance)
+    if isinstance(value, dict) and hasattr(kind, "__struct_fields__") and has_unknown_name(hint):
+        return _struct(hint, value, tolerance)
     if isinstance(value, dict) and issubclass(kind, Mapping):
         keys, items, *_ = (*get_args(hint), Any, Any)
         made = {_key(keys, key, tolerance): restored(items, each, tolerance) for key, each in value.items()}
@@ -153,6 +155,27 @@ def _record(hint: Any, value: dict[str, Any], tolerance: Tolerance) -> Any:
     for name in later & known.keys():
         object.__setattr__(made, name, known[name])
     return made
+
+
+@cached
+def has_unknown_name(hint: Any) -> bool:
+    """Whether msgspec refuses a type because an annotation within it has a name that only type checkers have."""
+    try:
+        msgspec.inspect.type_info(hint)
+    except NameError:
+        return True
+    except TypeError:
+        return False
+    return False
+
+
+def _struct(hint: Any, value: dict[str, Any], tolerance: Tolerance) -> Any:
+    kind = class_of(hint)
+    hints = {name: each for base in reversed(kind.__mro__[1:]) for name, each in field_hints(base).items()}
+    hints |= field_hints(hint)
+    names = dict(zip(kind.__struct_encode_fields__, kind.__struct_fields__, strict=True))
+    known = {names[key]: each for key, each in value.items() if key in names}
+    return kind(**{name: restored(hints.get(name, Any), each, tolerance) for name, each in known.items()})
 
 
 def _key(hint: Any, key: str, tolerance: Tolerance) -> Any:
