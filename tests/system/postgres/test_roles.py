@@ -180,6 +180,16 @@ def test_any_right_but_reading_is_reported(db, client):
     assert role in finding(client, "rights").message
 
 
+@pytest.mark.parametrize("right", ["CREATE ON SCHEMA {}", "UPDATE (number) ON {}.commits"])
+def test_rights_on_the_schema_and_on_columns_are_reported_and_taken_away(db, client, right):
+    client.pool("jobs")
+    role, _ = db.add_role("analyst")
+    db.rows(f"GRANT {right.format(db.schema)} TO {role}")
+    assert role in finding(client, "rights").message
+    db.rows("SELECT ponos.grant_to(%s, 'reader')", role)
+    assert finding(client, "rights").severity == "ok"
+
+
 def test_default_privileges_give_no_function(db):
     role, login = db.add_role("web")
     db.rows(f"CREATE SCHEMA {db.schema}; GRANT USAGE ON SCHEMA {db.schema} TO {role}")

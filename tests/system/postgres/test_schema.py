@@ -106,14 +106,14 @@ def test_a_schema_with_other_tables_is_refused_and_left_alone(db, table):
 
 def test_a_newer_format_is_used_until_it_shuts_out_this_release(db, client):
     counts = client.map("counts")
-    db.rows("INSERT INTO ponos.format VALUES (2, 1)")
+    db.rows("INSERT INTO ponos.format VALUES (4, 1)")
     assert_works(db.url())
     assert counts.incr("n").value == 1
-    db.rows("INSERT INTO ponos.format VALUES (3, 3)")
+    db.rows("INSERT INTO ponos.format VALUES (5, 5)")
     last_commit = db.value("SELECT max(number) FROM ponos.commits")
-    with pytest.raises(ponos.InvalidError, match=r"format 3.*upgrade ponos"):
+    with pytest.raises(ponos.InvalidError, match=r"format 5.*upgrade ponos"):
         ponos.sync.open(db.url())
-    with pytest.raises(ponos.InvalidError, match=r"format 3.*upgrade ponos"):
+    with pytest.raises(ponos.InvalidError, match=r"format 5.*upgrade ponos"):
         counts.incr("n")
     assert db.value("SELECT max(number) FROM ponos.commits") == last_commit
 

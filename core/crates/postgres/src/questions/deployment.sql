@@ -14,7 +14,12 @@ SELECT facts.*,
         WHERE p.pronamespace = 'SCHEMA_NAME'::regnamespace AND acl.grantee <> p.proowner
             AND (p.proname = 'grant_to' OR (acl.grantee = 0 AND p.prosecdef))
         UNION ALL
-        SELECT acl.grantee FROM pg_class c, aclexplode(c.relacl) acl
+        SELECT acl.grantee FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace, aclexplode(n.nspacl) acl
+        WHERE p.oid = 'ponos.grant_to'::regproc AND acl.privilege_type = 'CREATE' AND acl.grantee NOT IN (p.proowner, n.nspowner)
+        UNION ALL
+        SELECT acl.grantee
+        FROM pg_class c, LATERAL (SELECT c.relacl UNION ALL SELECT attacl FROM pg_attribute WHERE attrelid = c.oid) list (items),
+            aclexplode(list.items) acl
         WHERE c.relnamespace = 'SCHEMA_NAME'::regnamespace AND c.relkind IN ('r', 'v') AND acl.grantee <> c.relowner
             AND (acl.grantee = 0 OR acl.privilege_type <> 'SELECT'
                 OR (has_function_privilege(acl.grantee, 'ponos.enqueue'::regproc, 'EXECUTE')

@@ -29,12 +29,19 @@ BEGIN
     END IF;
     -- The server says which rights there are, because new versions add some. Views count too: a lock on one locks its tables.
     FOR excess IN SELECT c.oid::regclass AS relation, acl.grantee::regrole AS holder, string_agg(DISTINCT acl.privilege_type, ', ') AS rights
-        FROM pg_class c, aclexplode(c.relacl) acl
+        FROM pg_class c, LATERAL (SELECT c.relacl UNION ALL SELECT attacl FROM pg_attribute WHERE attrelid = c.oid) list (items),
+            aclexplode(list.items) acl
         WHERE c.relnamespace = 'SCHEMA_NAME'::regnamespace AND acl.grantee <> c.relowner AND acl.grantee = ANY (roles)
             AND acl.privilege_type <> 'SELECT'
         GROUP BY 1, 2
     LOOP
         EXECUTE concat('REVOKE ', excess.rights, ' ON ', excess.relation, ' FROM ', excess.holder, ' CASCADE');
+    END LOOP;
+    FOR grantee IN SELECT acl.grantee FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace, aclexplode(n.nspacl) acl
+        WHERE p.oid = 'ponos.grant_to'::regproc AND acl.privilege_type = 'CREATE'
+            AND acl.grantee NOT IN (p.proowner, n.nspowner) AND acl.grantee = ANY (roles)
+    LOOP
+        EXECUTE concat('REVOKE CREATE ON SCHEMA SCHEMA_NAME FROM ', grantee, ' CASCADE');
     END LOOP;
     -- They only decode what this role may read anyway.
     GRANT EXECUTE ON FUNCTION ponos.number_at, ponos.name_end, ponos.text_of, ponos.name_at, ponos.payload_of TO pg_read_all_data;
