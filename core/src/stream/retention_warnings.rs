@@ -20,7 +20,7 @@ impl Shared {
             tracing::warn!(
                 stream = self.id.name,
                 "events past max_age stay until each group has acknowledged them: to remove them anyway, \
-                 open the stream with when_behind=\"skip\"; to keep them without this warning, with \"keep\""
+                 open the stream with when_behind=\"skip\" and store_limits; to keep them without this warning, with when_behind=\"keep\""
             );
         }
     }

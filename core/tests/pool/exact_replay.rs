@@ -182,7 +182,8 @@ async fn a_retry_forgets_a_caught_error_only_if_the_kind_asks_for_that() -> Resu
 
 #[tokio::test]
 async fn the_last_worker_finishes_its_task_unless_the_replay_is_exact() -> Result<()> {
-    for (options, is_exact, _) in kinds() {
+    for (options, is_exact, is_told) in kinds() {
+        let log = Log::capture();
         let (pool, effects) = (pool().await?, Effects::default());
         let seen = effects.clone();
         let handler = move |job: Job| {
@@ -202,6 +203,7 @@ async fn the_last_worker_finishes_its_task_unless_the_replay_is_exact() -> Resul
         effects.until("charge").await?;
         worker.close().await;
         assert_eq!(effects.count("ship"), usize::from(!is_exact), "{options:?}");
+        assert_eq!(warnings(&log, &["finishes a task first"]), usize::from(is_told), "{options:?}");
     }
     Ok(())
 }
@@ -232,6 +234,36 @@ async fn a_cancelled_handler_cleans_up_unless_it_has_waited_or_the_replay_is_exa
         drop(soon("the end", task.result()).await);
         worker.close().await;
         assert_eq!(effects.count("unlock"), usize::from(!is_exact && !has_waited), "{is_exact} {has_waited}");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn after_a_step_that_ignores_its_cancel_only_a_kind_that_asks_for_it_cleans_up() -> Result<()> {
+    for (options, is_exact, is_told) in kinds().into_iter().filter(|(options, ..)| !options.compensates) {
+        let log = Log::capture();
+        let (pool, effects) = (pool().await?, Effects::default());
+        let seen = effects.clone();
+        let handler = move |job: Job| {
+            let effects = seen.clone();
+            async move {
+                let upload = async {
+                    effects.note("uploads");
+                    job.cancelled().await;
+                    Ok::<_, Error>(Bytes::new())
+                };
+                job.once("upload", upload).await?;
+                effects.step(&job, "unlock").await
+            }
+        };
+        let worker = pool.work(Handlers::new().on("k", handler).defaults("k", options.clone())).await?;
+        let task = pool.enqueue("k", "").await?;
+        effects.until("uploads").await?;
+        task.cancel().await?;
+        drop(soon("the end", task.result()).await);
+        worker.close().await;
+        assert_eq!(effects.count("unlock"), usize::from(!is_exact && !is_told), "{options:?}");
+        assert_eq!(warnings(&log, &["exact_replay"]), usize::from(is_told), "{options:?}");
     }
     Ok(())
 }

@@ -27,7 +27,7 @@ pub(super) struct RuleFacts {
     has_exact_call: AtomicBool,
     /// Whether its task is cancelled. The end of a grace also cancels a handler, but then the task goes on.
     is_cancelled: AtomicBool,
-    /// Whether a function has run on through the cancel. Its handler has not noticed, so its next step is no clean-up.
+    /// Whether a function has run on through the cancel. Its handler has not noticed, so its next step may be no clean-up.
     has_ignored_cancel: AtomicBool,
     is_cleaning_up: AtomicBool,
 }
@@ -97,7 +97,17 @@ impl Runner {
     /// Whether the failures before this run no longer count.
     pub(super) fn resets_failures(&self, run: &Run) -> bool {
         let journal = run.journal.lock();
-        journal.resets_failures() || (journal.has_moved_cursor() && !self.is_exact(run))
+        if journal.resets_failures() {
+            return true;
+        }
+        let has_moved_cursor = journal.has_moved_cursor() && !self.is_exact(run);
+        drop(journal);
+        if has_moved_cursor && run.task.head.failures > 0 {
+            const MESSAGE: &str = "a new value of job.remember gives a task all its retries again: \
+                to count its failures, give the kind exact_replay=true; to confirm this, exact_replay=false";
+            self.warn_of_rule(run, "", MESSAGE);
+        }
+        has_moved_cursor
     }
 }
 
@@ -120,10 +130,17 @@ impl Job {
     pub(super) fn may_clean_up(&self, name: &str) -> bool {
         let facts = &self.run.rule_facts;
         if !facts.is_cancelled.load(Ordering::Relaxed)
-            || facts.has_ignored_cancel.load(Ordering::Relaxed)
             || self.runner.is_exact(&self.run)
             || self.run.journal.lock().has_limits()
         {
+            return false;
+        }
+        if facts.has_ignored_cancel.load(Ordering::Relaxed)
+            && self.runner.named_exact_replay(&self.run).is_none()
+        {
+            const MESSAGE: &str = "a step does not begin, because its task was cancelled during the step before: \
+                to run it, as for a clean-up, give the kind exact_replay=false; to confirm this, exact_replay=true";
+            self.runner.warn_of_rule(&self.run, name, MESSAGE);
             return false;
         }
         facts.is_cleaning_up.store(true, Ordering::Relaxed);
@@ -148,10 +165,16 @@ impl Job {
             runner.warn_of_rule(run, next_step, MESSAGE);
             return true;
         }
-        if !others.is_empty() && others.iter().all(is_of_this_process) && !runner.is_exact(run) {
+        if others.is_empty() {
+            const MESSAGE: &str = "the last worker of a kind closes, and finishes a task first: \
+                to leave its other steps to the next worker, give the kind exact_replay=true; to confirm this, exact_replay=false";
+            runner.warn_of_rule(run, next_step, MESSAGE);
+            return false;
+        }
+        if others.iter().all(is_of_this_process) && !runner.is_exact(run) {
             self.delay_close_until_taken();
         }
-        !others.is_empty()
+        true
     }
 
     /// A script closes its workers one after the other. The next one finishes the task only if it has begun it by then.
