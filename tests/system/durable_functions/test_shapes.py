@@ -53,6 +53,12 @@ class Workers:
         until(lambda: not self._pool.workers(), "the end of the drain")
         self._add()
 
+    def roll_out(self):
+        """As `replace`, but the new worker starts first."""
+        (worker,) = until(self._pool.workers)
+        self._add()
+        self._pool.drain(worker.id)
+
     def effects(self, kind):
         lines = [line.split(" ", 1) for process in self._processes for line in process.said("effect")]
         return [effect for own_kind, effect in lines if own_kind == kind]
@@ -116,7 +122,7 @@ def test_a_drain_hands_a_function_over_between_two_steps(pool, workers):
     task = pool.enqueue("stopped", "", retries=0)
     drained = workers.current
     drained.wait_for("effect")
-    workers.replace()
+    workers.roll_out()
     assert task.result(timeout=HANG_SECONDS) == "second"
     assert drained.said("effect") == ["stopped first"]
     assert workers.current.said("effect") == ["stopped second"]

@@ -40,7 +40,7 @@ class WorkerProcess:
             )
 
     def drain(self) -> None:
-        """The process closes its worker, and then starts another."""
+        """The process starts another worker, and then closes the first. A last worker would finish its tasks instead."""
         self._child.stdin.write(b"\n")
         self._child.stdin.flush()
 

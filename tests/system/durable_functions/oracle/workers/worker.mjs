@@ -42,7 +42,8 @@ const defaults = { "compensating program": { compensates: true } };
 const options = { concurrency: PLAN.concurrency, graceMs: 600_000, defaults };
 let worker = await pool.work(handlers, options);
 for await (const _ of createInterface({ input: process.stdin })) {
+  const successor = await pool.work(handlers, options);
   await worker.close();
-  worker = await pool.work(handlers, options);
+  worker = successor;
 }
 process.exit();

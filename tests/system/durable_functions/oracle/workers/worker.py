@@ -62,11 +62,12 @@ HANDLERS = {
 async def main():
     client = await ponos.open(PLAN["url"])
     pool = await client.pool(PLAN["pool"], codec=ponos.json, slots=PLAN["slots"], lease=PLAN["lease"])
-    while True:
-        worker = await pool.work(HANDLERS, concurrency=PLAN["concurrency"], grace=600, defaults=DEFAULTS)
-        if not await asyncio.to_thread(sys.stdin.readline):
-            return
+    options = {"concurrency": PLAN["concurrency"], "grace": 600, "defaults": DEFAULTS}
+    worker = await pool.work(HANDLERS, **options)
+    while await asyncio.to_thread(sys.stdin.readline):
+        successor = await pool.work(HANDLERS, **options)
         await worker.close()
+        worker = successor
 
 
 asyncio.run(main())
