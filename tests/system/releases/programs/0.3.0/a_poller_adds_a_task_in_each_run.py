@@ -10,7 +10,7 @@ added = []
 
 async def main():
     async def poll(job):
-        added.append((await job.enqueue("sync", job.payload)).id)
+        added.append(await job.enqueue("sync", job.payload))
         await job.once("greet", lambda: asyncio.sleep(0))
         if len(added) < 4:
             job.postpone(0.01)

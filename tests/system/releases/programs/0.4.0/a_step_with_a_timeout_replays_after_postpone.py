@@ -17,7 +17,7 @@ async def main():
         effects.append("invoice")
 
     async def order(job):
-        runs.append((await job.enqueue("mail", "ann")).id)
+        runs.append(await job.enqueue("mail", "ann"))
         try:
             await job.once("card", by_card, timeout=60)
         except ConnectionError:
