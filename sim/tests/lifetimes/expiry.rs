@@ -317,7 +317,7 @@ fn a_late_dead_letter_begins_its_stream_with_the_same_settings() {
 #[test]
 fn a_delayed_event_ages_from_when_it_was_due() {
     on_each_engine(0, async |[owner, other], _| {
-        let stream = owner.stream_with("s", StreamOptions::default().max_age(seconds(60))).await?;
+        let stream = owner.stream_with("s", skipping_after(60)).await?;
         stream.sink("g").await?;
         for delay in [5, 100] {
             stream.publish_with("t", "v", PublishOptions::default().delay(seconds(delay))).await?;
