@@ -7,4 +7,6 @@ pub use ponos_model::call::StopReason;
 pub use ponos_model::error::{excerpt, quoted};
 pub use ponos_pool_model::pool::idleness::Branches;
 
-pub use crate::pool::worker::{FunctionEnd, FunctionStart, HostedTask, NextAction, suspended};
+pub use crate::pool::durable::calls::once::{FunctionEnd, FunctionStart, NextAction};
+pub use crate::pool::durable::suspension::suspended;
+pub use crate::pool::hosted::HostedTask;

@@ -25,52 +25,17 @@
 //! `default`, unless it was [assigned](Pool::assign_tenant) to another. So a large customer can have workers of
 //! its own.
 
-mod attempts;
-mod backlog;
-mod batch;
-mod blocked;
-mod bulk;
-mod cascade;
-mod census;
-mod checkpoints;
-mod enqueue;
-mod errors;
-mod filter;
-mod find;
-mod history;
-mod info;
-mod limits;
-mod location;
-mod log;
-mod mailbox;
-mod meters;
-mod metrics;
+mod control;
+pub(crate) mod durable;
+pub(crate) mod hosted;
+mod inspect;
 mod options;
-mod overview;
-mod parents;
 mod parts;
-mod patience;
-mod pause;
-mod readiness;
-mod reads;
-mod reconcile;
-mod repair;
-mod requests;
+mod produce;
 mod resident;
-mod resume;
-mod resume_plan;
-mod scan;
-mod schedule;
 mod shared;
-mod spreader;
-mod statements;
-mod task;
-mod waiters;
 mod whose;
-mod why;
-pub(crate) mod worker;
-mod workers;
-mod zones;
+mod worker;
 
 pub use ponos_pool_model::pool::checkpoint::{CheckpointKind, CheckpointState};
 pub use ponos_pool_model::pool::cron::ClockChanges;
@@ -79,29 +44,30 @@ pub use ponos_pool_model::pool::retry::{Retry, UsedUp};
 pub use ponos_pool_model::pool::schedule::{CatchUp, Overlap};
 pub use ponos_pool_model::pool::task::{Moves, Taken, Unique, While};
 
-pub use attempts::{Attempt, AttemptOutcome};
-pub use backlog::Backlog;
-pub use batch::{Batch, BatchCounts, BatchOptions};
-pub use blocked::BlockedTasks;
-pub use bulk::BulkResult;
-pub use checkpoints::CheckpointInfo;
-pub use enqueue::NewTasks;
-pub use errors::ErrorGroup;
-pub use filter::TaskFilter;
-pub use find::TaskPage;
-pub use history::PoolSample;
-pub use info::{TaskInfo, TaskState};
-pub use limits::{Count, LimitInfo};
-pub use log::{LogLine, TaskLog};
+pub use control::bulk::BulkResult;
+pub use control::limits::{Count, LimitInfo};
+pub use control::resume_plan::{ResumeOptions, ResumePlan};
+pub use inspect::attempts::{Attempt, AttemptOutcome};
+pub use inspect::backlog::Backlog;
+pub use inspect::blocked::BlockedTasks;
+pub use inspect::errors::ErrorGroup;
+pub use inspect::find::TaskPage;
+pub use inspect::history::PoolSample;
+pub use inspect::info::{TaskInfo, TaskState};
+pub use inspect::log::{LogLine, TaskLog};
+pub use inspect::overview::{KindInfo, PoolInfo, WaitingTasks};
+pub use inspect::workers::WorkerInfo;
 pub use options::{KindOptions, PoolOptions, TaskOptions, WorkOptions};
-pub use overview::{KindInfo, PoolInfo, WaitingTasks};
-pub use reconcile::Reconciled;
-pub use resume_plan::{ResumeOptions, ResumePlan};
-pub use schedule::{ScheduleInfo, ScheduleOptions, ScheduleRun, When};
-pub use task::Task;
+pub use produce::batch::{Batch, BatchCounts, BatchOptions};
+pub use produce::enqueue::NewTasks;
+pub use produce::schedule::{ScheduleInfo, ScheduleOptions, ScheduleRun, When};
+pub use produce::task::Task;
+pub use resident::handler::{Letter, Resident, Turn};
+pub use resident::reconcile::Reconciled;
+pub use shared::checkpoints::CheckpointInfo;
+pub use shared::filter::TaskFilter;
 pub use whose::Whose;
-pub use worker::{Done, Handlers, Job, Letter, Next, Resident, Turn, Worker};
-pub use workers::WorkerInfo;
+pub use worker::{Done, Handlers, Job, Next, Worker};
 
 pub(crate) use parts::{destroy, open};
 pub(crate) use shared::Shared;
@@ -120,7 +86,7 @@ pub struct Pool {
     pub(crate) tenant: Arc<str>,
     /// Whether the caller has chosen that tenant, be it the empty one.
     pub(crate) names_tenant: bool,
-    pub(crate) middleware: enqueue::Middleware,
+    pub(crate) middleware: produce::enqueue::Middleware,
 }
 
 impl Pool {

@@ -23,7 +23,7 @@ use ponos_pool_model::pool::why::LimitFacts;
 use ponos_pool_model::pool::wire::Wire;
 
 use super::{Parts, SLOW_PART, Whole};
-use crate::pool::patience::with_room;
+use crate::pool::shared::patience::with_room;
 use crate::pool::{NewTasks, Pool, Shared};
 
 /// A transfer takes two rounds, and a new limit three. The others are for writes that another client has got ahead of.
@@ -54,7 +54,7 @@ impl Shared {
 
     /// Gets room for the tasks of a schedule from the other parts, if this is a part that lacks it.
     #[boxed]
-    pub(in crate::pool) async fn make_room(&self, spec: &Spec, tasks: usize) -> Result<()> {
+    pub(crate) async fn make_room(&self, spec: &Spec, tasks: usize) -> Result<()> {
         let Some((own, parts)) = self.role.as_part().filter(|_| tasks > 0) else { return Ok(()) };
         let mut limits = self.limit_facts(parts.limits_of(spec)).await?;
         limits.retain(|limit| {
@@ -68,10 +68,7 @@ impl Shared {
 
     /// Adds the tasks that the same limits count in the other parts.
     #[boxed]
-    pub(in crate::pool) async fn with_other_parts(
-        &self,
-        mut limits: Vec<LimitFacts>,
-    ) -> Result<Vec<LimitFacts>> {
+    pub(crate) async fn with_other_parts(&self, mut limits: Vec<LimitFacts>) -> Result<Vec<LimitFacts>> {
         let Some((own, parts)) = self.role.as_part() else { return Ok(limits) };
         for limit in limits.iter_mut().filter(|limit| limit.bounds.is_some() && parts.is_divided(&limit.name))
         {
@@ -139,7 +136,7 @@ impl Parts {
 
     /// Balances limits on behalf of one part, to which `arriving` tasks are about to be added. `weights` has its new weights by limit.
     #[boxed]
-    pub(in crate::pool) async fn balance(
+    pub(crate) async fn balance(
         &self,
         own: usize,
         mut names: Vec<Key>,
@@ -179,15 +176,15 @@ impl Parts {
 }
 
 /// The outcome of [`Parts::balance`].
-pub(in crate::pool) struct Balanced {
+pub(crate) struct Balanced {
     /// Whether the whole limits let the arriving tasks wait.
     has_room: bool,
-    pub(in crate::pool) has_changed_own: bool,
+    pub(crate) has_changed_own: bool,
 }
 
 impl Pool {
     /// Repeats `add` while a limit refuses these tasks, for as long as they may wait for room.
-    pub(in crate::pool) async fn with_room<T, F: Future<Output = Result<T>>>(
+    pub(crate) async fn with_room<T, F: Future<Output = Result<T>>>(
         &self,
         new: &NewTasks,
         add: impl Fn() -> F,
@@ -229,7 +226,7 @@ impl Pool {
 impl Whole<'_> {
     /// Sets a limit. The same one again needs no write, so programs that set theirs can start while a shard is down.
     #[boxed]
-    pub(in crate::pool) async fn limit(&self, name: Key, limit: Bytes) -> Result<()> {
+    pub(crate) async fn limit(&self, name: Key, limit: Bytes) -> Result<()> {
         let parts = self.parts;
         if let Some(index) = parts.directory.part_of_limit(&name) {
             return parts.members[index].apply(Command::Limit((name.into(), limit))).await.map(drop);

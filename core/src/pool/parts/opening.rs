@@ -17,8 +17,8 @@ use ponos_pool_model::pool::wire::Wire;
 
 use super::{Parts, Role, SLOW_PART};
 use crate::handle::{ClientContext, Handle};
-use crate::pool::spreader::Spreader;
-use crate::pool::waiters::Waiters;
+use crate::pool::shared::spreader::Spreader;
+use crate::pool::shared::waiters::Waiters;
 use crate::pool::{Pool, PoolOptions, Shared};
 
 /// The object under the name of a pool.
@@ -189,7 +189,7 @@ impl Parts {
 
     /// To be called before a lost part is created again. Without its directory, other programs would make a second pool of this name.
     #[boxed]
-    pub(in crate::pool) async fn restore_directory(&self) -> Result<()> {
+    pub(crate) async fn restore_directory(&self) -> Result<()> {
         match create(&*self.links[0], &self.directory).await? {
             Some(stored) if stored == self.directory => Ok(()),
             _ => Err(Error::invalid(

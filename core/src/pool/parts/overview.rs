@@ -49,7 +49,7 @@ fn join_kinds(sum: &mut KindInfo, other: KindInfo) {
 
 impl Whole<'_> {
     #[boxed]
-    pub(in crate::pool) async fn info(&self) -> Result<PoolInfo> {
+    pub(crate) async fn info(&self) -> Result<PoolInfo> {
         let mut infos = self.gather(None, |part| async move { part.info().await }).await?;
         let kinds = infos.iter_mut().map(|info| std::mem::take(&mut info.kinds)).collect();
         let waiting = infos.iter_mut().map(|info| std::mem::take(&mut info.waiting)).collect();
@@ -86,13 +86,13 @@ impl Whole<'_> {
     }
 
     #[boxed]
-    pub(in crate::pool) async fn counts(&self) -> Result<Vec<Count>> {
+    pub(crate) async fn counts(&self) -> Result<Vec<Count>> {
         let lists = self.gather(None, |part| async move { part.counts().await }).await?;
         Ok(merged(lists, |each| each.whose.clone(), |sum, other| add!(sum += other: waiting running)))
     }
 
     #[boxed]
-    pub(in crate::pool) async fn limits(&self) -> Result<Vec<LimitInfo>> {
+    pub(crate) async fn limits(&self) -> Result<Vec<LimitInfo>> {
         let lists = self.gather(None, |part| async move { part.limits().await }).await?;
         Ok(merged(
             lists,
@@ -105,7 +105,7 @@ impl Whole<'_> {
     }
 
     #[boxed]
-    pub(in crate::pool) async fn backlog(&self) -> Result<Vec<Backlog>> {
+    pub(crate) async fn backlog(&self) -> Result<Vec<Backlog>> {
         let lists = self.gather(None, |part| async move { part.backlog().await }).await?;
         Ok(merged(
             lists,
@@ -118,7 +118,7 @@ impl Whole<'_> {
     }
 
     #[boxed]
-    pub(in crate::pool) async fn workers(&self) -> Result<Vec<WorkerInfo>> {
+    pub(crate) async fn workers(&self) -> Result<Vec<WorkerInfo>> {
         let lists = self.gather(None, |part| async move { part.workers().await }).await?;
         let mut workers = merged(
             lists,
@@ -136,7 +136,7 @@ impl Whole<'_> {
     }
 
     #[boxed]
-    pub(in crate::pool) async fn schedules(&self) -> Result<Vec<ScheduleInfo>> {
+    pub(crate) async fn schedules(&self) -> Result<Vec<ScheduleInfo>> {
         let mut all = self.gather(None, |part| async move { part.schedules().await }).await?.concat();
         all.sort_by(|one, other| (&one.name, &one.tenant).cmp(&(&other.name, &other.tenant)));
         Ok(all)
@@ -144,7 +144,7 @@ impl Whole<'_> {
 
     /// Each part takes its samples at its own times, and none while nothing changes. So a period has the latest of each.
     #[boxed]
-    pub(in crate::pool) async fn history(&self) -> Result<Vec<PoolSample>> {
+    pub(crate) async fn history(&self) -> Result<Vec<PoolSample>> {
         let lists = self.gather(None, |part| async move { part.history().await }).await?;
         let period_of = |sample: &PoolSample| sample.at.map_or(0, |at| at.get() / PERIOD);
         let is_sampled = |period: &u64| {

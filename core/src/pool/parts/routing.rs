@@ -15,12 +15,13 @@ use ponos_pool_model::pool::task::split_id;
 use smol_str::SmolStr;
 
 use super::{Parts, SLOW_PART, Whole};
-use crate::pool::enqueue::explain_refusal;
-use crate::pool::location::{Location, first_found};
 use crate::pool::options::check_name;
-use crate::pool::reads::of_several_tenants;
-use crate::pool::task::gone;
-use crate::pool::{NewTasks, Pool, Shared, TaskOptions, schedule};
+use crate::pool::produce::enqueue::explain_refusal;
+use crate::pool::produce::schedule;
+use crate::pool::produce::task::gone;
+use crate::pool::shared::location::{Location, first_found};
+use crate::pool::shared::reads::of_several_tenants;
+use crate::pool::{NewTasks, Pool, Shared, TaskOptions};
 
 const FOLLOWER_AND_PREDECESSORS: &str = "a task and those that it comes after";
 
@@ -41,13 +42,13 @@ fn apart(directory: &Directory, tasks: &str) -> Error {
 
 impl Pool {
     /// The pool itself, or its part for new tasks.
-    pub(in crate::pool) async fn part_for(&self, new: &NewTasks) -> Result<Cow<'_, Self>> {
+    pub(crate) async fn part_for(&self, new: &NewTasks) -> Result<Cow<'_, Self>> {
         let Some(whole) = self.parts() else { return Ok(Cow::Borrowed(self)) };
         whole.part_for(new).await.map(Cow::Owned)
     }
 
     /// The pool itself, or its part with this tenant's resident or schedule: see [`Pool::with_key`].
-    pub(in crate::pool) async fn part_with(&self, prefix: &[u8], name: &str) -> Result<Cow<'_, Self>> {
+    pub(crate) async fn part_with(&self, prefix: &[u8], name: &str) -> Result<Cow<'_, Self>> {
         let Some(whole) = self.parts() else { return Ok(Cow::Borrowed(self)) };
         whole.part_with(prefix, name).await.map(Cow::Owned)
     }
@@ -55,7 +56,7 @@ impl Pool {
 
 impl Shared {
     /// A random name for a task. In a part, it is one by which the task is found at the first look.
-    pub(in crate::pool) fn new_task_name(&self, tenant: &str) -> SmolStr {
+    pub(crate) fn new_task_name(&self, tenant: &str) -> SmolStr {
         let spread =
             self.role.as_part().filter(|(_, parts)| parts.directory.part_of_tenant(tenant).is_none());
         loop {
@@ -70,7 +71,7 @@ impl Shared {
     }
 
     /// The scope under which users know it.
-    pub(in crate::pool) fn public_scope(&self) -> &str {
+    pub(crate) fn public_scope(&self) -> &str {
         ponos_model::parts::owner_of(&self.id.scope).unwrap_or(&self.id.scope)
     }
 }
@@ -88,7 +89,7 @@ impl Parts {
 }
 
 impl Whole<'_> {
-    pub(in crate::pool) fn location(self, id: &str) -> Location {
+    pub(crate) fn location(self, id: &str) -> Location {
         match self.parts.directory.part_of_id(id) {
             (index, true) => Location::known(self.part(index).shared),
             (index, false) => Location::guessed(self.part(index).shared, self.pool.shared.clone()),
@@ -96,7 +97,7 @@ impl Whole<'_> {
     }
 
     /// The part of this tenant's key.
-    pub(in crate::pool) fn part_of_key(self, key: &str) -> Pool {
+    pub(crate) fn part_of_key(self, key: &str) -> Pool {
         self.part(self.parts.directory.part_of_name(&self.pool.tenant, key))
     }
 
@@ -139,7 +140,7 @@ impl Whole<'_> {
     }
 
     /// Refuses predecessors unless their ids alone show that they share the part of the task.
-    pub(in crate::pool) fn check_predecessors(self, options: &TaskOptions) -> Result<()> {
+    pub(crate) fn check_predecessors(self, options: &TaskOptions) -> Result<()> {
         let directory = &self.parts.directory;
         let is_near =
             |id: &String| directory.home(&split_id(id).0, None) == Some(Home::Tenant(&options.tenant));
@@ -151,17 +152,13 @@ impl Whole<'_> {
     }
 
     /// Refuses a child that cannot stay in the part of its parent.
-    pub(in crate::pool) fn check_child(self, parent: &Spec, child: &TaskOptions) -> Result<()> {
+    pub(crate) fn check_child(self, parent: &Spec, child: &TaskOptions) -> Result<()> {
         self.check_beside(self.parts.directory.home_of(parent), child, "a child and its parent")?;
         self.check_predecessors(child)
     }
 
     /// A batch and its last task need one part. Returns the one of them whose home decides.
-    pub(in crate::pool) fn anchor_of_batch<'t>(
-        self,
-        batch: &'t NewTasks,
-        last: &'t NewTasks,
-    ) -> Result<&'t NewTasks> {
+    pub(crate) fn anchor_of_batch<'t>(self, batch: &'t NewTasks, last: &'t NewTasks) -> Result<&'t NewTasks> {
         match [batch, last].map(|new| home(&self.parts.directory, &new.options)) {
             [None, Some(_)] => Ok(last),
             [first, _] => {
@@ -181,7 +178,7 @@ impl Whole<'_> {
 
     /// A schedule adds its tasks in its own part, so it has their home.
     #[boxed]
-    pub(in crate::pool) async fn part_for_schedule(&self, name: &str, task: &TaskOptions) -> Result<Pool> {
+    pub(crate) async fn part_for_schedule(&self, name: &str, task: &TaskOptions) -> Result<Pool> {
         let directory = &self.parts.directory;
         if directory.part_of_tenant(&task.tenant).is_none() {
             let key = keys::of_tenant(keys::SCHEDULES, name, &task.tenant);

@@ -11,11 +11,11 @@ use ponos_pool_model::pool::records::State;
 
 use super::overview::merged;
 use super::{Whole, check_present};
-use crate::pool::bulk::Action;
-use crate::pool::find::SEARCHED;
-use crate::pool::patience::Patience;
-use crate::pool::scan::wrong_cursor;
+use crate::pool::control::bulk::Action;
+use crate::pool::inspect::find::SEARCHED;
 use crate::pool::shared::after;
+use crate::pool::shared::patience::Patience;
+use crate::pool::shared::scan::wrong_cursor;
 use crate::pool::{BulkResult, ErrorGroup, Pool, Task, TaskFilter, TaskInfo, TaskPage, TaskState};
 
 const CURSOR_SEPARATOR: &str = ".";
@@ -131,7 +131,7 @@ impl Whole<'_> {
     }
 
     #[boxed]
-    pub(in crate::pool) async fn find(&self, filter: &TaskFilter, most: usize) -> Result<TaskPage> {
+    pub(crate) async fn find(&self, filter: &TaskFilter, most: usize) -> Result<TaskPage> {
         let shares = self.shares(filter).await?;
         let pages = try_join_all(shares.iter().map(|share| share.find(most))).await?;
         let mut order = merge_order(&pages.iter().map(|page| &page.tasks).collect::<Vec<_>>(), search_order);
@@ -145,7 +145,7 @@ impl Whole<'_> {
     }
 
     #[boxed]
-    pub(in crate::pool) async fn events(&self, cursor: Option<&str>, wait: Duration) -> Result<TaskPage> {
+    pub(crate) async fn events(&self, cursor: Option<&str>, wait: Duration) -> Result<TaskPage> {
         let members = self.members(self.part_of_filter(&TaskFilter::default()));
         let mut cursors = match cursor {
             // A stamp is a time, so one such as "0" holds for all parts.
@@ -165,13 +165,13 @@ impl Whole<'_> {
     }
 
     #[boxed]
-    pub(in crate::pool) async fn tasks(&self, state: TaskState, most: usize) -> Result<Found> {
+    pub(crate) async fn tasks(&self, state: TaskState, most: usize) -> Result<Found> {
         let lists = self.gather(None, |part| async move { part.tasks(state, most).await }).await?;
         Ok(merge_tasks(lists, oldest_first).into_iter().take(most).collect())
     }
 
     #[boxed]
-    pub(in crate::pool) async fn resume_all(&self, state: TaskState, most: usize) -> Result<usize> {
+    pub(crate) async fn resume_all(&self, state: TaskState, most: usize) -> Result<usize> {
         let mut resumed = 0;
         for part in self.members(None) {
             resumed += part
@@ -184,7 +184,7 @@ impl Whole<'_> {
 
     /// One part after the other, so that each knows how much of `at_most` is left.
     #[boxed]
-    pub(in crate::pool) async fn sweep(
+    pub(crate) async fn sweep(
         &self,
         action: Action,
         filter: &TaskFilter,
@@ -216,7 +216,7 @@ impl Whole<'_> {
     }
 
     #[boxed]
-    pub(in crate::pool) async fn error_groups(&self, filter: &TaskFilter) -> Result<Vec<ErrorGroup>> {
+    pub(crate) async fn error_groups(&self, filter: &TaskFilter) -> Result<Vec<ErrorGroup>> {
         let lists = self
             .gather(self.part_of_filter(filter), |part| async move { part.error_groups(filter).await })
             .await?;
@@ -234,7 +234,7 @@ impl Whole<'_> {
 
     /// Without a tenant, the key may be that of any tenant.
     #[boxed]
-    pub(in crate::pool) async fn why_key(&self, key: &str) -> Result<Why> {
+    pub(crate) async fn why_key(&self, key: &str) -> Result<Why> {
         let own = self.part_of_key(key).why_key(key).await?;
         if own.cause != WaitCause::Nothing || !self.pool.tenant.is_empty() {
             return Ok(own);

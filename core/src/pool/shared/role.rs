@@ -10,27 +10,27 @@ use ponos_pool_model::pool::WorkerId;
 use ponos_pool_model::pool::parts::Directory;
 
 use super::Shared;
-use crate::pool::spreader::Spreader;
+use super::spreader::Spreader;
 
 /// After this time without an answer from one part, work that can do without it goes on.
-pub(in crate::pool) const SLOW_PART: Duration = Duration::from_millis(250);
+pub(crate) const SLOW_PART: Duration = Duration::from_millis(250);
 
 /// The ids that a worker has in the parts differ only in these bits, which count its memberships.
-pub(in crate::pool) const MEMBERSHIP_BITS: WorkerId = 0xffff;
+pub(crate) const MEMBERSHIP_BITS: WorkerId = 0xffff;
 
 /// The parts of a pool that a client has open.
-pub(in crate::pool) struct Parts {
-    pub(in crate::pool) directory: Directory,
-    pub(in crate::pool) members: Vec<Arc<Shared>>,
+pub(crate) struct Parts {
+    pub(crate) directory: Directory,
+    pub(crate) members: Vec<Arc<Shared>>,
     /// Of the directory, and of its copy.
-    pub(in crate::pool) links: [Arc<dyn PoolEngine>; 2],
-    pub(in crate::pool) spreader: Spreader,
+    pub(crate) links: [Arc<dyn PoolEngine>; 2],
+    pub(crate) spreader: Spreader,
     /// Callers that find a queue full would otherwise refuse each other's writes.
-    pub(in crate::pool) making_room: Arc<tokio::sync::Mutex<()>>,
+    pub(crate) making_room: Arc<tokio::sync::Mutex<()>>,
 }
 
 /// The place of an open pool among others.
-pub(in crate::pool) enum Role {
+pub(crate) enum Role {
     Single,
     Whole(Arc<Parts>),
     Part(Part, Weak<Parts>),
@@ -38,13 +38,13 @@ pub(in crate::pool) enum Role {
 
 impl Role {
     /// The index of a part, and all parts.
-    pub(in crate::pool) fn as_part(&self) -> Option<(usize, Arc<Parts>)> {
+    pub(crate) fn as_part(&self) -> Option<(usize, Arc<Parts>)> {
         let Self::Part(part, parts) = self else { return None };
         Some((part.index, parts.upgrade()?))
     }
 
     /// Names a part in its outage, and keeps tasks away from it that can go anywhere.
-    pub(in crate::pool) fn note_failure(&self, error: Error) -> Error {
+    pub(crate) fn note_failure(&self, error: Error) -> Error {
         let Self::Part(part, parts) = self else { return error };
         if let Some(parts) = parts.upgrade().filter(|_| error.is_outage()) {
             parts.spreader.avoid(part.index);
@@ -53,7 +53,7 @@ impl Role {
     }
 
     /// The id of a worker as users see it: the same in all parts.
-    pub(in crate::pool) const fn public_id(&self, worker: WorkerId) -> WorkerId {
+    pub(crate) const fn public_id(&self, worker: WorkerId) -> WorkerId {
         if matches!(self, Self::Single) { worker } else { worker & !MEMBERSHIP_BITS }
     }
 }

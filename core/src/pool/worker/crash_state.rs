@@ -6,9 +6,9 @@ use std::sync::OnceLock;
 use parking_lot::Mutex;
 
 #[derive(Default)]
-pub(super) struct CrashState {
+pub(crate) struct CrashState {
     /// The line for the task's log, once the run has crashed.
-    pub(super) line: OnceLock<String>,
+    pub(crate) line: OnceLock<String>,
     /// By method and name.
-    pub(super) call_counts: Mutex<BTreeMap<(&'static str, String), u64>>,
+    pub(crate) call_counts: Mutex<BTreeMap<(&'static str, String), u64>>,
 }

@@ -25,15 +25,15 @@ use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::task::{Options, Outcome, shadow};
 use tracing::Instrument;
 
-use super::branches;
-use super::departure::warn_of_late_stop;
 use super::done::Done;
 use super::job::Job;
-use super::observations::verdict;
 use super::run::{Run, SharedRun};
 use super::runner::{Runner, State};
 use super::scheduler::LARGE_BODY_BYTES;
-use crate::pool::reads::unreadable;
+use super::upkeep::observations::verdict;
+use crate::pool::durable::branches;
+use crate::pool::resident::departure::warn_of_late_stop;
+use crate::pool::shared::reads::unreadable;
 
 /// How much the timers of two languages may differ.
 const EARLY: Duration = Duration::from_millis(3);

@@ -17,7 +17,7 @@ use ponos_pool_model::pool::wire::Wire;
 
 use super::run::Run;
 use super::runner::Runner;
-use crate::pool::readiness::check_resident;
+use crate::pool::resident::readiness::check_resident;
 use crate::pool::shared::fenced;
 use crate::pool::{BatchCounts, Task, TaskOptions};
 use crate::step::StepBuilder;
@@ -25,8 +25,8 @@ use crate::step::StepBuilder;
 /// A run of a task in a handler. If another worker owns the task by then, its writes are refused.
 #[derive(Clone)]
 pub struct Job {
-    pub(super) runner: Arc<Runner>,
-    pub(super) run: Arc<Run>,
+    pub(crate) runner: Arc<Runner>,
+    pub(crate) run: Arc<Run>,
     batch: Option<BatchCounts>,
     cancellation: Cancellation,
     /// See `Run::job_clones`; absent in the clones of Ponos itself.
@@ -40,7 +40,7 @@ impl std::fmt::Debug for Job {
 }
 
 impl Job {
-    pub(super) fn new(runner: Arc<Runner>, run: Arc<Run>) -> Self {
+    pub(crate) fn new(runner: Arc<Runner>, run: Arc<Run>) -> Self {
         let (tasks, failed) = (u64::from(run.options.batch), u64::from(run.task.head.failed));
         let batch = run
             .task
@@ -140,7 +140,7 @@ impl Job {
         results.map_err(|error| error.at("job.results", self.kind()))
     }
 
-    pub(super) fn check_run(&self) -> Result<()> {
+    pub(crate) fn check_run(&self) -> Result<()> {
         self.check_awake()?;
         if self.runner.counts(&self.run) { Ok(()) } else { Err(fenced()) }
     }
@@ -176,7 +176,7 @@ impl Job {
 
     /// Waits until the handler should stop.
     pub async fn cancelled(&self) {
-        super::branches::unobserved(self.cancellation.cancelled()).await;
+        crate::pool::durable::branches::unobserved(self.cancellation.cancelled()).await;
     }
 
     /// Says that this worker cannot run the task, for example because a newer program has written its payload. When the handler
@@ -343,7 +343,7 @@ impl Job {
     }
 
     /// Refuses a value that is too large to be stored with the task.
-    pub(super) fn check_size(&self, operation: &'static str, what: &str, value: &[u8]) -> Result<()> {
+    pub(crate) fn check_size(&self, operation: &'static str, what: &str, value: &[u8]) -> Result<()> {
         self.runner.pool.shared.check_size(what, value).map_err(|error| error.at(operation, self.kind()))
     }
 }

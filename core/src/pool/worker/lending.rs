@@ -1,4 +1,4 @@
-//! How a run lends its room in the worker, and takes it back: see `pool/parents.rs`.
+//! How a run lends its room in the worker, and takes it back: see `pool/shared/parents.rs`.
 
 use std::pin::Pin;
 use std::sync::{Arc, Weak};
@@ -9,7 +9,7 @@ use ponos_pool_model::pool::checkpoint::MAX_CHECKPOINTS;
 use super::job::Job;
 use super::run::Run;
 use super::runner::Runner;
-use crate::pool::parents::{HANDLER, Loan, Parent, Parents};
+use crate::pool::shared::parents::{HANDLER, Loan, Parent, Parents};
 
 /// It does not keep a worker alive that was dropped.
 struct Lender {
@@ -29,13 +29,13 @@ impl Parent for Lender {
 }
 
 /// Of several, the last one to end takes the room back.
-pub(super) struct LentRoom {
+pub(crate) struct LentRoom {
     runner: Arc<Runner>,
     run: Arc<Run>,
 }
 
 impl LentRoom {
-    pub(super) fn new(runner: Arc<Runner>, run: Arc<Run>) -> Self {
+    pub(crate) fn new(runner: Arc<Runner>, run: Arc<Run>) -> Self {
         run.control.send_modify(|control| control.loans += 1);
         run.call.with(|calls, id| calls.lend_room(id));
         runner.sync_unless_idle();
@@ -43,7 +43,7 @@ impl LentRoom {
     }
 
     /// Returns whether this loan can end now.
-    pub(super) fn try_reclaim(&self) -> bool {
+    pub(crate) fn try_reclaim(&self) -> bool {
         let has_other_loans = self.run.control.borrow().loans > 1;
         has_other_loans || self.run.call.with(|calls, id| calls.reclaim_room(id, false))
     }

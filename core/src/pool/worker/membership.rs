@@ -31,7 +31,10 @@ impl Runner {
             group: options.group.as_str().into(),
             weight: options.weight,
             kinds: self.handlers.served(),
-            process: Some(crate::pool::workers::this_process(options.concurrency, shared.engine.now())),
+            process: Some(crate::pool::inspect::workers::this_process(
+                options.concurrency,
+                shared.engine.now(),
+            )),
             retention: Some(self.retention()),
             activity: Some(Activity::default()),
         };

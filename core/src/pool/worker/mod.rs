@@ -1,48 +1,18 @@
 //! Workers: handlers of a program that run tasks of a pool.
 
-mod branches;
-mod children;
-mod chores;
-mod compensation;
-mod crash_state;
-mod crashes;
-mod dead_letters;
+pub(super) mod crash_state;
 mod decline;
-mod departure;
-mod done;
-mod event_log;
-mod event_loop;
-mod exact_replay;
+pub(super) mod done;
 mod execute;
-mod hosted;
-mod idleness;
-mod inbox;
-mod inputs;
-mod job;
-mod journal_cache;
-mod lending;
-mod loading;
-mod losses;
-mod mailbox;
+pub(super) mod job;
+pub(super) mod lending;
 mod membership;
-mod messages;
-mod observations;
-mod once;
-mod ordering;
-mod places;
 mod pushes;
-mod records;
-mod report;
-mod resident;
-mod retention;
-mod run;
-mod runner;
-mod scheduler;
+pub(super) mod run;
+pub(super) mod runner;
+pub(super) mod scheduler;
 mod session;
-mod step_retries;
-mod suspension;
-mod waits;
-mod weighing;
+mod upkeep;
 mod writes;
 
 use std::collections::BTreeMap;
@@ -52,14 +22,10 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 pub use self::done::Done;
-pub use self::hosted::HostedTask;
 pub use self::job::Job;
-pub use self::once::{FunctionEnd, FunctionStart, NextAction};
-pub use self::resident::{Letter, Resident, Turn};
-pub use self::suspension::suspended;
-use ponos_macros::boxed;
 
 use ponos_base::handler::Host;
+use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::records::Served;
 use ponos_pool_model::pool::task::Options;
@@ -68,16 +34,17 @@ use self::runner::Runner;
 use self::runner::crew::Crew;
 use super::Pool;
 use super::options::{KindOptions, WorkOptions, check_name};
+use super::resident::handler::Resident;
 
 /// What a handler does: an end, or what it says when it fails.
 type Ending = Pin<Box<dyn Future<Output = Result<Done, String>> + Send>>;
 
 /// A handler for tasks of one kind.
 #[derive(Clone)]
-struct Handler {
-    versions: (u32, u32),
+pub(super) struct Handler {
+    pub(super) versions: (u32, u32),
     /// Absent if another language runs it.
-    call: Option<Call>,
+    pub(super) call: Option<Call>,
 }
 
 type Call = Arc<dyn Fn(Job) -> Ending + Send + Sync>;
@@ -113,8 +80,8 @@ impl Next {
 /// support, wait for another worker.
 #[derive(Clone, Default)]
 pub struct Handlers {
-    kinds: BTreeMap<String, Handler>,
-    defaults: BTreeMap<String, KindOptions>,
+    pub(super) kinds: BTreeMap<String, Handler>,
+    pub(super) defaults: BTreeMap<String, KindOptions>,
     middleware: Arc<[Middleware]>,
 }
 
@@ -214,15 +181,15 @@ impl Handlers {
         self.defaults.get(kind).and_then(|options| options.stored().ok()).unwrap_or_default()
     }
 
-    fn keeps_checkpoints(&self, kind: &str) -> bool {
+    pub(super) fn keeps_checkpoints(&self, kind: &str) -> bool {
         self.defaults.get(kind).is_some_and(|options| options.keep_checkpoints)
     }
 
-    fn compensates(&self, kind: &str) -> bool {
+    pub(super) fn compensates(&self, kind: &str) -> bool {
         self.defaults.get(kind).is_some_and(|options| options.compensates)
     }
 
-    fn cancels_on_stop(&self, kind: &str) -> bool {
+    pub(super) fn cancels_on_stop(&self, kind: &str) -> bool {
         self.defaults.get(kind).is_some_and(|options| options.cancel_on_stop)
     }
 
@@ -283,7 +250,12 @@ impl Pool {
     }
 
     #[boxed]
-    async fn start_worker(&self, handlers: Handlers, options: WorkOptions, host: Host) -> Result<Worker> {
+    pub(super) async fn start_worker(
+        &self,
+        handlers: Handlers,
+        options: WorkOptions,
+        host: Host,
+    ) -> Result<Worker> {
         let begun = async {
             let _pass = self.shared.enter()?;
             if self.shared.options.inspect {
@@ -303,9 +275,9 @@ impl Pool {
 /// other workers get its tasks after the lease.
 #[must_use = "dropped, it ends at once"]
 pub struct Worker {
-    crew: Arc<Crew>,
+    pub(super) crew: Arc<Crew>,
     /// One for each part of the pool.
-    runners: Vec<Arc<Runner>>,
+    pub(super) runners: Vec<Arc<Runner>>,
 }
 
 impl std::fmt::Debug for Worker {

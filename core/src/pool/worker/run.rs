@@ -22,90 +22,90 @@ use tokio::sync::{Notify, oneshot, watch};
 
 use super::crash_state::CrashState;
 use super::done::Done;
-use super::exact_replay::RuleFacts;
+use crate::pool::durable::exact_replay::RuleFacts;
 
 /// A run of a task on this worker.
-pub(super) struct Run {
+pub(crate) struct Run {
     /// The number of its part of the pool.
-    pub(super) part: usize,
-    pub(super) task: Task,
-    pub(super) options: Options,
+    pub(crate) part: usize,
+    pub(crate) task: Task,
+    pub(crate) options: Options,
     /// Its own options and its payload, as they are stored.
-    pub(super) body: Bytes,
+    pub(crate) body: Bytes,
     pub(super) payload: Bytes,
-    pub(super) call: Call<SharedRun>,
-    pub(super) journal: Mutex<Journal>,
+    pub(crate) call: Call<SharedRun>,
+    pub(crate) journal: Mutex<Journal>,
     /// The functions of `once` that run, by name.
-    pub(super) functions: Mutex<BTreeMap<SmolStr, Vec<RunningFunction>>>,
+    pub(crate) functions: Mutex<BTreeMap<SmolStr, Vec<RunningFunction>>>,
     /// The first and the longest pause of the functions that have their own, by name.
-    pub(super) backoffs: Mutex<BTreeMap<SmolStr, (u64, u64)>>,
+    pub(crate) backoffs: Mutex<BTreeMap<SmolStr, (u64, u64)>>,
     /// The mailboxes that its handler has read, by name.
-    pub(super) mailboxes: Mutex<BTreeMap<SmolStr, MailboxCursor>>,
+    pub(crate) mailboxes: Mutex<BTreeMap<SmolStr, MailboxCursor>>,
     /// What tells each completed call of its turn. The call drops the inner sender when it has taken its end.
-    pub(super) turns: Mutex<BTreeMap<CallId, oneshot::Sender<oneshot::Sender<Infallible>>>>,
+    pub(crate) turns: Mutex<BTreeMap<CallId, oneshot::Sender<oneshot::Sender<Infallible>>>>,
     /// Held while events are on their way to the engine.
-    pub(super) event_writer: tokio::sync::Mutex<()>,
+    pub(crate) event_writer: tokio::sync::Mutex<()>,
     /// From when on a draining run begins steps again, because a function has not ended.
-    pub(super) nested_steps_from: OnceLock<Instant>,
+    pub(crate) nested_steps_from: OnceLock<Instant>,
     /// When its handler was told of its suspension.
-    pub(super) stopped_at: OnceLock<Instant>,
+    pub(crate) stopped_at: OnceLock<Instant>,
     /// Counts the clones of its job that the program has.
     pub(super) job_clones: Arc<()>,
-    pub(super) wakers: Wakers,
+    pub(crate) wakers: Wakers,
     pub(super) busy: OnceLock<Busy>,
-    pub(super) crash: CrashState,
-    pub(super) rule_facts: RuleFacts,
-    pub(super) control: watch::Sender<Control>,
+    pub(crate) crash: CrashState,
+    pub(crate) rule_facts: RuleFacts,
+    pub(crate) control: watch::Sender<Control>,
 }
 
 /// What is kept of an open call while its function runs in another language.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct CallState {
-    pub(super) id: CallId,
-    pub(super) began: Instant,
+pub(crate) struct CallState {
+    pub(crate) id: CallId,
+    pub(crate) began: Instant,
 }
 
 /// A function that has begun, and whose end is not reported yet.
-pub(super) struct RunningFunction {
-    pub(super) call: CallState,
-    pub(super) retries: Option<u32>,
+pub(crate) struct RunningFunction {
+    pub(crate) call: CallState,
+    pub(crate) retries: Option<u32>,
 }
 
 /// How far a handler has read a mailbox of its task.
 #[derive(Default)]
-pub(super) struct MailboxCursor {
-    pub(super) taken: u64,
+pub(crate) struct MailboxCursor {
+    pub(crate) taken: u64,
     /// The last message, if it is a request without an answer.
-    pub(super) request: Option<Envelope>,
+    pub(crate) request: Option<Envelope>,
 }
 
 /// What wakes the tasks that follow the journal of a run.
-pub(super) struct Wakers {
+pub(crate) struct Wakers {
     /// The engine has news about its checkpoints.
-    pub(super) news: Notify,
+    pub(crate) news: Notify,
     /// A wait of its handler may be over.
-    pub(super) outcomes: Notify,
+    pub(crate) outcomes: Notify,
     /// Its handler may have become idle.
-    pub(super) idleness: Notify,
+    pub(crate) idleness: Notify,
     /// A function or a write of its handler has ended.
-    pub(super) work: Notify,
+    pub(crate) work: Notify,
     /// A call has begun, ended or got its outcome.
-    pub(super) order: Notify,
+    pub(crate) order: Notify,
     /// Its handler may need its place again, or not any more.
-    pub(super) place: Notify,
+    pub(crate) place: Notify,
     /// It has its place again.
-    pub(super) placed: Notify,
+    pub(crate) placed: Notify,
     /// Its claim ends before its handler does.
-    pub(super) release: Notify,
+    pub(crate) release: Notify,
     /// This worker has claimed its task again.
-    pub(super) next_run: Notify,
+    pub(crate) next_run: Notify,
     /// Starts the task that follows its waits.
-    pub(super) start: Once,
+    pub(crate) start: Once,
 }
 
 impl Wakers {
     /// The handler has done something.
-    pub(super) fn changed(&self) {
+    pub(crate) fn changed(&self) {
         self.idleness.notify_one();
         self.order.notify_one();
         self.place.notify_one();
@@ -115,7 +115,7 @@ impl Wakers {
 /// A run, as the runtime holds it.
 #[derive(Clone)]
 #[expect(missing_debug_implementations, reason = "it has a label")]
-pub struct SharedRun(pub(super) Arc<Run>);
+pub struct SharedRun(pub(crate) Arc<Run>);
 
 impl Work for SharedRun {
     fn label(&self) -> String {
@@ -125,62 +125,62 @@ impl Work for SharedRun {
 
 /// What decides how a run goes on.
 #[derive(Default)]
-pub(super) struct Control {
+pub(crate) struct Control {
     /// Whether its end is decided. From then on its writes are refused.
-    pub(super) is_over: bool,
+    pub(crate) is_over: bool,
     /// What the return of a handler in another language means, if not that the task is done.
-    pub(super) meaning: Option<Done>,
+    pub(crate) meaning: Option<Done>,
     /// Whether its handler has postponed the task. A worker does that too, for example in a deploy.
-    pub(super) is_postponed: bool,
+    pub(crate) is_postponed: bool,
     /// Why this worker cannot run the task, if its handler has said so.
-    pub(super) declined: Option<String>,
+    pub(crate) declined: Option<String>,
     /// How many of its writes are under way.
-    pub(super) writes: usize,
+    pub(crate) writes: usize,
     /// When its handler last began a write or ended a wait for a task, by the engine's clock; 0 if it never has.
     pub(super) last_sign: u64,
     /// How many lines it has logged.
-    pub(super) lines: u32,
+    pub(crate) lines: u32,
     /// How many of these were sent and answered.
-    pub(super) sent_lines: u32,
+    pub(crate) sent_lines: u32,
     /// Its outcome, whatever its handler returns: after a step that has ended it, or a resident's last turn.
-    pub(super) outcome: Option<Outcome>,
+    pub(crate) outcome: Option<Outcome>,
     /// Whether the end of its grace ends the task for good: it is a resident that was stopped.
-    pub(super) ends_with_grace: bool,
+    pub(crate) ends_with_grace: bool,
     /// The tasks for whose results it lends its room, and how many calls wait for those now.
     pub(super) children: Vec<TaskId>,
     pub(super) loans: usize,
     /// The messages of a resident.
-    pub(super) mail: Mail,
+    pub(crate) mail: Mail,
 }
 
 /// What has come for a resident.
 #[derive(Default)]
-pub(super) struct Mail {
+pub(crate) struct Mail {
     /// The messages that no accepted turn has had, each with its stored size.
-    pub(super) messages: VecDeque<(Message, usize)>,
+    pub(crate) messages: VecDeque<(Message, usize)>,
     /// The number of the next one to fetch.
-    pub(super) next: u64,
+    pub(crate) next: u64,
     /// How many turns were accepted, by all runs.
-    pub(super) turns: u64,
+    pub(crate) turns: u64,
     /// What the run before has kept.
-    pub(super) kept: Option<Bytes>,
+    pub(crate) kept: Option<Bytes>,
     /// Whether the engine has more.
-    pub(super) has_news: bool,
+    pub(crate) has_news: bool,
     /// Whether the resident ends after these messages.
-    pub(super) stops: bool,
+    pub(crate) stops: bool,
     /// Whether its next turn is its last one on this worker.
-    pub(super) drains: bool,
+    pub(crate) drains: bool,
     /// Whether that is so once it has no messages.
     pub(super) moves_when_idle: bool,
     /// Whether a turn is being stored.
-    pub(super) is_accepting: bool,
+    pub(crate) is_accepting: bool,
     /// Whether the handler has asked for a turn.
-    pub(super) has_reader: bool,
+    pub(crate) has_reader: bool,
 }
 
 impl Mail {
     /// The outcome of the run, if it ends after this number of further messages.
-    pub(super) fn outcome_after(&self, messages: usize) -> Option<Outcome> {
+    pub(crate) fn outcome_after(&self, messages: usize) -> Option<Outcome> {
         if self.stops && messages == self.messages.len() {
             return Some(Outcome::Done(Bytes::new()));
         }
@@ -235,12 +235,12 @@ impl Run {
     }
 
     /// How many clones of its job the program has.
-    pub(super) fn handles(&self) -> usize {
+    pub(crate) fn handles(&self) -> usize {
         Arc::strong_count(&self.job_clones) - 1
     }
 
     /// Lets a test's clock wait long for this run, also if it has a time limit. A sleep that began late would end after the test.
-    pub(super) fn hold_test_clock(&self) {
+    pub(crate) fn hold_test_clock(&self) {
         self.busy.get_or_init(Busy::library);
     }
 
@@ -252,7 +252,7 @@ impl Run {
     }
 
     /// Waits until the control is as `is_so` wants it.
-    pub(super) async fn until(&self, is_so: impl FnMut(&Control) -> bool) {
+    pub(crate) async fn until(&self, is_so: impl FnMut(&Control) -> bool) {
         drop(self.control.subscribe().wait_for(is_so).await);
     }
 

@@ -5,6 +5,7 @@
 
 pub(super) mod crew;
 mod sharing;
+mod weighing;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
@@ -30,45 +31,45 @@ use tokio::sync::{Notify, watch};
 use self::crew::{Crew, UNFETCHED};
 use self::sharing::Share;
 use super::Handlers;
-use super::journal_cache::JournalCache;
-use super::observations::Observations;
 use super::run::{Run, SharedRun};
 use super::session::Session;
+use super::upkeep::observations::Observations;
 use crate::pool::Pool;
-use crate::pool::meters::KindMeters;
+use crate::pool::durable::journal_cache::JournalCache;
 use crate::pool::options::WorkOptions;
+use crate::pool::shared::meters::KindMeters;
 
 /// How long a worker on standby waits for the one that was woken.
 const STANDBY: Duration = Duration::from_millis(25);
 
 /// The memory for the waiting handlers of one worker.
-pub(super) const WAITING_HANDLERS_BYTES: usize = 128 << 20;
+pub(crate) const WAITING_HANDLERS_BYTES: usize = 128 << 20;
 
 /// A worker in its pool, or in one part of that.
 pub(crate) struct Runner {
-    pub(super) crew: Arc<Crew>,
+    pub(crate) crew: Arc<Crew>,
     /// The number of its part.
     pub(super) index: usize,
-    pub(super) pool: Pool,
+    pub(crate) pool: Pool,
     pub(super) link: Arc<dyn PoolEngine>,
     /// It gets notices as long as this is there.
     _subscriber: Arc<Subscriber>,
-    pub(super) handlers: Arc<Handlers>,
+    pub(crate) handlers: Arc<Handlers>,
     /// By kind.
-    pub(super) meters: BTreeMap<SmolStr, Arc<KindMeters>>,
-    pub(super) options: WorkOptions,
-    pub(super) tasks: Arc<Tasks>,
-    pub(super) state: Mutex<State>,
+    pub(crate) meters: BTreeMap<SmolStr, Arc<KindMeters>>,
+    pub(crate) options: WorkOptions,
+    pub(crate) tasks: Arc<Tasks>,
+    pub(crate) state: Mutex<State>,
     /// Wakes the scheduler.
     pub(super) wake: Notify,
     pub(super) has_pushes: Notify,
     /// Keeps a test's clock from skipping what the scheduler has to do.
     pub(super) busy: Busy,
-    pub(super) runtime: Arc<Runtime<SharedRun>>,
+    pub(crate) runtime: Arc<Runtime<SharedRun>>,
     pub(super) lease: Arc<Lease>,
     /// Shared by the tasks that a closing worker waits for, such as the signals of late branches.
-    pub(super) last_duties: Arc<tokio::sync::RwLock<()>>,
-    pub(super) journals: Mutex<JournalCache>,
+    pub(crate) last_duties: Arc<tokio::sync::RwLock<()>>,
+    pub(crate) journals: Mutex<JournalCache>,
     /// Whether it is about to check the routes.
     pub(super) is_routing: AtomicBool,
     ended: watch::Sender<bool>,
@@ -76,18 +77,18 @@ pub(crate) struct Runner {
 
 /// The rounds of a worker's event loop: see `event_loop.rs`.
 #[derive(Default)]
-pub(super) struct Rounds {
-    pub(super) has_event_loop: bool,
+pub(crate) struct Rounds {
+    pub(crate) has_event_loop: bool,
     /// Whether the language runs no clean-up of a suspended handler.
-    pub(super) never_unwinds: bool,
-    pub(super) wanted: u64,
-    pub(super) started: u64,
-    pub(super) finished: u64,
+    pub(crate) never_unwinds: bool,
+    pub(crate) wanted: u64,
+    pub(crate) started: u64,
+    pub(crate) finished: u64,
 }
 
 /// What a worker knows and does.
 #[derive(Default)]
-pub(super) struct State {
+pub(crate) struct State {
     pub(super) session: Session,
     pub(super) is_closing: bool,
     /// The handlers that have not returned, by task and fence.
@@ -112,7 +113,7 @@ pub(super) struct State {
     pub(super) is_stalled: bool,
     /// Whether that has lasted for `max_blocked`. Then it does not renew its lease.
     pub(super) is_stuck: bool,
-    pub(super) observations: Observations,
+    pub(crate) observations: Observations,
     /// Whether it has stored the options that hold for the whole pool.
     pub(super) has_declared: bool,
     pub(super) share: Share,

@@ -50,7 +50,7 @@ enum Call {
 }
 
 /// Exponential backoff with jitter, after `failures` failed calls in a row.
-pub(super) fn backoff(failures: u32) -> Duration {
+pub(crate) fn backoff(failures: u32) -> Duration {
     time::jitter(Duration::from_millis(doubled(BACKOFF.0, BACKOFF.1, failures)))
 }
 

@@ -23,7 +23,7 @@ use crate::step::{Companion, StepBuilder};
 impl Job {
     /// Applies a command, together with a step if there is one. `settle` gets the reply, unless it was refused. All this also happens if
     /// the handler stops waiting for it.
-    pub(super) async fn write(
+    pub(crate) async fn write(
         &self,
         command: Command,
         step: Option<StepBuilder>,
@@ -95,18 +95,18 @@ impl Job {
 
 impl Runner {
     /// Whether a run may still write.
-    pub(super) fn counts(&self, run: &Run) -> bool {
+    pub(crate) fn counts(&self, run: &Run) -> bool {
         self.lease.holds() && !run.control.borrow().is_over
     }
 
     /// Writes a part of a task for the worker itself, so also after its handler has stopped.
-    pub(super) async fn write_part(&self, run: &Run, part: &[u8], value: Bytes) -> Result<()> {
+    pub(crate) async fn write_part(&self, run: &Run, part: &[u8], value: Bytes) -> Result<()> {
         let write = Write { claim: run.task.claim(), part: Bytes::copy_from_slice(part), value };
         self.commit(run, Arc::new(Command::Write(write)), None).await.map(drop)
     }
 
     #[boxed]
-    pub(super) async fn commit(
+    pub(crate) async fn commit(
         &self,
         run: &Run,
         command: Arc<Command>,

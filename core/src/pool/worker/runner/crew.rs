@@ -19,21 +19,21 @@ use crate::pool::worker::{Handlers, Worker};
 use crate::pool::{Pool, WorkOptions};
 
 /// How long a task may wait for a language that is busy, before it goes back to the queue for another worker.
-pub(in crate::pool::worker) const UNFETCHED: Duration = Duration::from_millis(100);
+pub(super) const UNFETCHED: Duration = Duration::from_millis(100);
 
-pub(in crate::pool::worker) struct Crew {
+pub(crate) struct Crew {
     /// The whole pool.
-    pub(in crate::pool::worker) pool: Pool,
-    pub(in crate::pool::worker) runtime: Arc<Runtime<SharedRun>>,
+    pub(crate) pool: Pool,
+    pub(crate) runtime: Arc<Runtime<SharedRun>>,
     pub(in crate::pool::worker) tasks: Arc<Tasks>,
-    pub(in crate::pool::worker) runners: OnceLock<Vec<Weak<Runner>>>,
+    pub(super) runners: OnceLock<Vec<Weak<Runner>>>,
     /// Absent if the pool has no parts.
     pub(in crate::pool::worker) sharing: Option<Sharing>,
     /// The free memory for handlers that wait without a place, in bytes.
-    pub(in crate::pool::worker) waiting_handlers: Semaphore,
+    pub(crate) waiting_handlers: Semaphore,
     /// The handlers that want their places back.
-    pub(in crate::pool::worker) line_for_places: tokio::sync::Mutex<()>,
-    pub(in crate::pool::worker) rounds: watch::Sender<Rounds>,
+    pub(crate) line_for_places: tokio::sync::Mutex<()>,
+    pub(crate) rounds: watch::Sender<Rounds>,
     living_runners: Mutex<usize>,
     ended: watch::Sender<bool>,
 }
@@ -87,11 +87,11 @@ impl Crew {
         Ok(worker)
     }
 
-    pub(in crate::pool::worker) fn runner(&self, index: usize) -> Option<Arc<Runner>> {
+    pub(super) fn runner(&self, index: usize) -> Option<Arc<Runner>> {
         self.runners.get()?.get(index)?.upgrade()
     }
 
-    pub(in crate::pool::worker) fn size(&self) -> usize {
+    pub(crate) fn size(&self) -> usize {
         self.runners.get().map_or(1, Vec::len)
     }
 
@@ -111,7 +111,7 @@ impl Crew {
     }
 
     /// The worker ends with its last runner.
-    pub(in crate::pool::worker) fn note_end_of_runner(&self) {
+    pub(super) fn note_end_of_runner(&self) {
         let mut living = self.living_runners.lock();
         *living -= 1;
         if *living == 0 {

@@ -27,7 +27,7 @@ const MAX_BATCH_WAIT: Duration = Duration::from_millis(16);
 const FIRST_WEIGHING_PAUSE: Duration = Duration::from_millis(500);
 const LONGEST_WEIGHING_PAUSE: Duration = Duration::from_secs(8);
 
-pub(in crate::pool::worker) struct Sharing {
+pub(crate) struct Sharing {
     rota: Mutex<Rota>,
     began: Instant,
     public_id: WorkerId,
@@ -35,7 +35,7 @@ pub(in crate::pool::worker) struct Sharing {
 
 /// The state of one runner.
 #[derive(Default)]
-pub(in crate::pool::worker) struct Share {
+pub(crate) struct Share {
     weighed_at: Option<Instant>,
     weighing_pause: Duration,
     /// Until when it waits for its last batch, and the number of its runs without that batch.
@@ -59,7 +59,7 @@ impl Share {
 }
 
 impl Sharing {
-    pub(in crate::pool::worker) fn new(parts: usize, concurrency: usize, tasks_per_sync: usize) -> Self {
+    pub(super) fn new(parts: usize, concurrency: usize, tasks_per_sync: usize) -> Self {
         Self {
             rota: Mutex::new(Rota::new(parts, concurrency, tasks_per_sync)),
             began: time::awake(),
@@ -122,7 +122,7 @@ impl Runner {
     }
 
     /// Its scheduler may hang in a call, while its handlers free room that the others can use.
-    pub(in crate::pool::worker) fn pass_room_on_if_absent(&self) {
+    pub(super) fn pass_room_on_if_absent(&self) {
         if self.crew.sharing.as_ref().is_some_and(|sharing| sharing.rota.lock().is_absent(self.index)) {
             self.pass_room_on();
         }

@@ -1,0 +1,297 @@
+//! Child tasks whose outcome is a checkpoint of the handler's task.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use ponos_macros::boxed;
+use ponos_model::error::{Error, ErrorKind, Result, quoted};
+use ponos_pool_model::pool::NEVER;
+use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, start_name};
+use ponos_pool_model::pool::command::{Call, Claim, Command};
+use ponos_pool_model::pool::journal::Wait;
+use ponos_pool_model::pool::keys::{self, Fields, Key, part};
+use ponos_pool_model::pool::origin::{Origin, Relation};
+use ponos_pool_model::pool::records::State;
+use ponos_pool_model::pool::replay::events::Enqueued;
+use ponos_pool_model::pool::wire::Wire;
+
+use crate::pool::Pool;
+use crate::pool::produce::enqueue::explain_refusal;
+use crate::pool::shared::fenced;
+use crate::pool::worker::job::Job;
+use crate::pool::{NewTasks, Task, TaskOptions};
+
+const CALL: CheckpointKind = CheckpointKind::Call;
+
+impl Job {
+    /// Adds a child task, once, and waits for its result: [`Job::start`], and then [`Job::join`].
+    ///
+    /// *Errors*, *cost*: those of both.
+    ///
+    /// ```
+    /// # tokio::runtime::Runtime::new()?.block_on(async {
+    /// use ponos::pool::{Handlers, Job, TaskOptions};
+    /// let pool = ponos::Ponos::open("memory://").await?.pool("orders").await?;
+    /// let handlers = Handlers::new()
+    ///     .on("order", async |job: Job| job.call("label", "print", "box 1", TaskOptions::default()).await)
+    ///     .on("print", async |job: Job| Ok::<_, String>([b"label of ", job.payload()].concat()));
+    /// let _worker = pool.work(handlers).await?;
+    /// assert_eq!(pool.enqueue("order", "").await?.result().await?, "label of box 1");
+    /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    pub async fn call(
+        &self,
+        name: &str,
+        kind: &str,
+        payload: impl Into<Bytes>,
+        options: TaskOptions,
+    ) -> Result<Bytes> {
+        let payload = payload.into();
+        let called = async {
+            self.start_child(name, kind, payload, options).await?;
+            self.join_child(name, None, false).await
+        };
+        called.await.map_err(|error| error.at("job.call", self.kind()))
+    }
+
+    /// Adds a child task, once for all runs, and does not wait for it. It has the tenant, the priority and the headers of this task, unless
+    /// `options` name them. A child that no other task waits for is cancelled when this task is done or cancelled, unless it is
+    /// [detached](TaskOptions::detached).
+    ///
+    /// *Errors*: those of [`Pool::enqueue_with`](crate::pool::Pool::enqueue_with), where each run gets a `Conflict` again; `Invalid`
+    /// for a child with the key of this task, which could never start; as [`Job::sleep`]. *Cost*: one round trip; none if it is stored.
+    pub async fn start(
+        &self,
+        name: &str,
+        kind: &str,
+        payload: impl Into<Bytes>,
+        options: TaskOptions,
+    ) -> Result<Task> {
+        let started = self.start_child(name, kind, payload.into(), options).await;
+        started.map_err(|error| error.at("job.start", self.kind()))
+    }
+
+    /// Waits until the child that was [started](Job::start) under this name has ended, and returns its result. Meanwhile the task is
+    /// [suspended](Job::sleep).
+    ///
+    /// *Errors*: `Conflict` if the child was given up, cancelled or deleted: each run gets that; `Invalid` if there is no such child;
+    /// as [`Job::sleep`]. *Cost*: one round trip; none if it is stored.
+    pub async fn join(&self, name: &str) -> Result<Bytes> {
+        self.join_child(name, None, false).await.map_err(|error| error.at("job.join", self.kind()))
+    }
+
+    /// As [`Job::join`], for at most this time, counted from the first run that gets here. The child goes on, and can be joined again.
+    ///
+    /// *Errors*: `Timeout`, which each run gets; as [`Job::join`]. *Cost*: two more round trips.
+    pub async fn join_within(&self, name: &str, timeout: Duration) -> Result<Bytes> {
+        self.join_child(name, Some(timeout), false).await.map_err(|error| error.at("job.join", self.kind()))
+    }
+
+    /// As [`Job::call`], with the time-out of [`Job::join_within`]. Then the child is cancelled, unless another task has added it or waits for it.
+    ///
+    /// *Errors*, *cost*: those of both.
+    pub async fn call_within(
+        &self,
+        name: &str,
+        kind: &str,
+        payload: impl Into<Bytes>,
+        options: TaskOptions,
+        timeout: Duration,
+    ) -> Result<Bytes> {
+        let payload = payload.into();
+        let called = async {
+            self.start_child(name, kind, payload, options).await?;
+            self.join_child(name, Some(timeout), true).await
+        };
+        called.await.map_err(|error| error.at("job.call", self.kind()))
+    }
+
+    #[boxed]
+    async fn start_child(
+        &self,
+        name: &str,
+        kind: &str,
+        payload: Bytes,
+        options: TaskOptions,
+    ) -> Result<Task> {
+        let pool = self.runner.pool.for_tenant(self.tenant());
+        if options.detached {
+            self.note_exact_call();
+        }
+        self.note_time();
+        self.run.journal.lock().replay.note_call(name);
+        self.run.wakers.order.notify_one();
+        if self.was_interrupted(&start_name(name), None) {
+            return self.interrupt_start(name).await;
+        }
+        if let Some(stored) = self.reach(name, CALL)? {
+            let child = stored.checkpoint.child.clone();
+            if child.is_empty() {
+                self.value_of(name, stored)?;
+            }
+            return Ok(pool.handle(child));
+        }
+        let point = self.crash_before("start", name)?;
+        let work = match self.begin_step(name).await {
+            Err(error) if Self::is_interruption(&error) => return self.interrupt_start(name).await,
+            work => work?,
+        };
+        let added = async {
+            let options = options.inheriting(self.run.task.spec.priority, self.headers());
+            let new = pool.prepare(kind, vec![payload], options)?;
+            self.check_child(name, &new)?;
+            let (child, mut add) = pool.add_of_one(&new, false);
+            let relation = if new.options.detached { Relation::Detached } else { Relation::Child };
+            add.append_to_specs(&Origin { relation, id: self.run.task.id.clone() }.encode());
+            let record =
+                self.record_of(name, Checkpoint { child, ..self.new_checkpoint(CALL, NEVER) }, Bytes::new());
+            let call = Box::new(Call { record: record.clone(), add: new.marked(add) });
+            let call = if new.options.detached { Command::CallDetached(call) } else { Command::Call(call) };
+            let stored = pool.with_room(&new, || self.store(record.clone(), call.clone(), None));
+            let child = stored.await.map_err(|error| explain_refusal(&new, false, error))?.checkpoint.child;
+            Ok(Task { is_new: child == record.new.checkpoint.child, ..pool.handle(child) })
+        };
+        let added: Result<Task> = added.await;
+        match &added {
+            Err(error) if matches!(error.kind(), ErrorKind::Conflict | ErrorKind::NotFound) => {
+                let refused = Checkpoint { failures: 1, ..self.new_checkpoint(CALL, NEVER) };
+                self.value_of(name, self.record_failure(name, refused, error.message()).await?)?;
+            }
+            Err(_) => self.run.journal.lock().free(name),
+            Ok(_) => self.run.journal.lock().go_on(),
+        }
+        drop(work);
+        self.crash_after(point)?;
+        added.and_then(|child| self.replay().map(|()| child))
+    }
+
+    async fn interrupt_start(&self, name: &str) -> Result<Task> {
+        self.run.journal.lock().free(name);
+        let name = start_name(name);
+        let (call, _) = self.open_call(&name).await?;
+        Err(self.raise_cancel(call, &name).await)
+    }
+
+    /// Refuses a child that would wait for this task.
+    fn check_child(&self, name: &str, NewTasks { options, .. }: &NewTasks) -> Result<()> {
+        let spec = &self.run.task.spec;
+        if let Some(Err(error)) = self.runner.crew.pool.parts().map(|whole| whole.check_child(spec, options))
+        {
+            return Err(self.lasting(ErrorKind::Invalid, name, &format!("is refused: {}", error.message())));
+        }
+        let keeps_key = spec.at_once <= 1 && options.tenant == spec.tenant;
+        let cause = match options.key.as_deref().filter(|key| keeps_key && self.key() == Some(key)) {
+            Some(key) => {
+                format!("has the key {}, which its parent keeps while it waits: give it another", quoted(key))
+            }
+            None if options.after.contains(&self.id()) => {
+                "comes after its parent, which waits for it".to_owned()
+            }
+            None => return Ok(()),
+        };
+        Err(self.lasting(ErrorKind::Invalid, name, &format!("is refused: its task {cause}")))
+    }
+
+    /// With `cancels`, a child that no other task waits for is cancelled at the time-out.
+    #[doc(hidden)]
+    #[boxed]
+    pub async fn join_child(&self, name: &str, timeout: Option<Duration>, cancels: bool) -> Result<Bytes> {
+        let missing = || Error::invalid(format!("no child was started as {}", quoted(name)));
+        let known = || self.known(name, CALL)?.ok_or_else(missing);
+        known()?;
+        if !self.ends_within(name, timeout).await? {
+            if cancels {
+                self.cancel_own_child(name).await?;
+            }
+            return Err(self.lasting(
+                ErrorKind::Timeout,
+                name,
+                "has timed out: its task has not ended in time",
+            ));
+        }
+        let ended = async {
+            self.until(&Wait::new(vec![name.into()], NEVER)).await?;
+            known()
+        };
+        self.value_of(name, self.in_order(name, ended).await?)
+    }
+
+    pub(in crate::pool::durable) async fn cancel_own_child(&self, name: &str) -> Result<()> {
+        let Some(pending) = self.known(name, CALL)?.filter(|stored| stored.checkpoint.is_pending()) else {
+            return Ok(());
+        };
+        let child = &pending.checkpoint.child;
+        let _work = self.work(name)?;
+        let shared = &self.runner.pool.shared;
+        let ownership = [keys::parts(&self.run.task).then(part::CHILD).then(name)];
+        let parents = keys::parents(child);
+        let is_own = self.insist(|| shared.get(&ownership)).await?.iter().any(Option::is_some);
+        if !is_own || self.insist(|| shared.range(&parents, &parents, 2)).await?.len() > 1 {
+            return Ok(());
+        }
+        match self.write(Command::Cancel(child.clone()), None, |_, _| {}).await {
+            Err(error) if error.kind() != ErrorKind::NotFound => Err(error),
+            _ => Ok(()),
+        }
+    }
+
+    /// The claim that a pool has to check when it adds a task for this run. Another part cannot, so it is checked here, just before.
+    async fn claim_for(&self, target: &Pool) -> Result<Claim> {
+        let own = &self.runner.pool.shared;
+        let claim = self.run.task.claim();
+        if target.shared.id == own.id {
+            return Ok(claim);
+        }
+        let stored = own.task(&claim.id).await?;
+        let counts =
+            stored.is_some_and(|task| task.head.state == State::Running && task.head.fence == claim.fence);
+        if counts && self.runner.counts(&self.run) { Ok(Claim::default()) } else { Err(fenced()) }
+    }
+
+    /// Adds a task, unless this call has done so in an earlier run.
+    pub(crate) async fn enqueue_once(
+        &self,
+        kind: &str,
+        payload: Bytes,
+        options: TaskOptions,
+    ) -> Result<Task> {
+        let pool = self.runner.crew.pool.for_tenant(self.tenant());
+        self.note_activity();
+        self.check_run()?;
+        let new = pool.prepare(kind, vec![payload.clone()], options)?;
+        let point = self.crash_before("enqueue", kind)?;
+        let TaskOptions { id, tenant, key, .. } = &new.options;
+        let identity = Key::new().name(kind).name(tenant).name(key.as_deref().unwrap_or_default());
+        let own_id = id.as_deref().filter(|id| !id.is_empty());
+        let is_beside_function = !self.run.functions.lock().is_empty();
+        let fingerprint = self.run.journal.lock().replay.fingerprint(identity, own_id, &payload);
+        self.run.journal.lock().note_reaction();
+        let earlier = self.run.journal.lock().replay.take_enqueued(fingerprint);
+        if let Some(id) = earlier {
+            self.adopt(&id);
+            return Ok(pool.handle(id));
+        }
+        if own_id.is_none() && self.run.journal.lock().replay.has_enqueued_in_earlier_work(fingerprint) {
+            self.warn_of_repeated_enqueue(kind);
+        }
+        let _work = self.work("")?;
+        self.run.journal.lock().go_past_failures(kind);
+        // The task may depend on what the handler has got. Earlier calls of this kind can wait for the next checkpoint.
+        if self.run.journal.lock().replay.has_unstored_delivery() {
+            self.store_events().await?;
+        }
+        let part = pool.part_for(&new).await?;
+        let child = part.add_one(new, false, self.claim_for(&part).await?).await?;
+        self.crash_after(point)?;
+        self.adopt(&child.id);
+        if !self.run.task.is_resident() {
+            let enqueued = Enqueued { fingerprint, id: child.id.clone(), is_beside_function };
+            self.run.journal.lock().replay.note_enqueued(enqueued);
+            // It may undo a step, and the handler is then about to fail without another checkpoint.
+            if self.run.journal.lock().has_stored_failure() {
+                self.store_events().await?;
+            }
+        }
+        Ok(child)
+    }
+}

@@ -1,0 +1,8 @@
+//! The calls that a handler makes on its [`Job`](crate::pool::Job).
+
+mod children;
+mod inputs;
+mod messages;
+pub(crate) mod once;
+mod step_retries;
+mod waits;

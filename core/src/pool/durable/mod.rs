@@ -1,0 +1,17 @@
+//! Durable functions.
+
+pub(super) mod branches;
+pub(crate) mod calls;
+mod compensation;
+mod crashes;
+mod event_log;
+mod event_loop;
+pub(super) mod exact_replay;
+mod idleness;
+pub(super) mod journal_cache;
+mod loading;
+mod mailbox;
+mod ordering;
+mod permits;
+mod records;
+pub(crate) mod suspension;

@@ -1,0 +1,283 @@
+//! Hands the ends of calls to a handler one at a time, in the order that `replay.rs` of the model decides.
+
+use std::convert::Infallible;
+use std::time::Duration;
+
+use bytes::Bytes;
+use ponos_base::handler::Host;
+use ponos_base::time;
+use ponos_macros::boxed;
+use ponos_model::call::must_stop;
+use ponos_model::error::Result;
+use ponos_pool_model::pool::checkpoint::Stored;
+use ponos_pool_model::pool::replay::events::{CallEnd, Delivery, Event};
+use ponos_pool_model::pool::replay::{CallId, Next, PASS_OVER_MS};
+use smol_str::SmolStr;
+use tokio::sync::oneshot;
+
+use crate::pool::worker::job::Job;
+use crate::pool::worker::run::CallState;
+
+/// A wait is counted in ticks, so that a pause of the process does not use it up.
+pub(super) const TICK_MS: u64 = 50;
+
+/// How long the next delivery waits for a caller to take the last one. A handler in Rust may not poll that call.
+const RUST_PICK_UP: Duration = Duration::from_millis(10);
+
+/// A call of the handler that has not ended. To drop it says that the handler has cancelled it.
+pub(super) struct OpenCall<'a> {
+    job: &'a Job,
+    pub(super) state: CallState,
+}
+
+impl Drop for OpenCall<'_> {
+    fn drop(&mut self) {
+        if self.job.records_errors() {
+            let open_ms = time::whole_ms(time::since(self.state.began));
+            self.end_at_once(Delivery { end: CallEnd::Abandoned, open_ms, ..Delivery::default() });
+        }
+        self.job.withdraw(self.state.id);
+    }
+}
+
+impl<'a> OpenCall<'a> {
+    pub(super) const fn resume(job: &'a Job, state: CallState) -> Self {
+        Self { job, state }
+    }
+
+    /// When it began, by the engine's clock.
+    pub(super) fn began(&self) -> u64 {
+        self.job.now().saturating_sub(time::whole_ms(time::since(self.state.began)))
+    }
+
+    /// It stays open until it is [resumed](Self::resume).
+    pub(super) const fn keep(self) -> CallState {
+        let state = self.state;
+        std::mem::forget(self);
+        state
+    }
+
+    /// Ends it without a record: it is refused, or begins again.
+    pub(super) fn withdraw(self) {
+        self.job.withdraw(self.keep().id);
+    }
+
+    /// For an end that the handler sees now, whatever else is due.
+    pub(super) fn end_at_once(&self, end: Delivery) {
+        let mut journal = self.job.run.journal.lock();
+        journal.complete(self.state.id, end, self.job.now());
+        journal.deliver(self.state.id);
+    }
+
+    /// Waits until it is this call's turn to end in this way.
+    pub(super) async fn end_in_order(self, end: Delivery) -> Result<()> {
+        let Self { job, state: CallState { id, .. } } = self;
+        if let Some(turn) = job.queue(id, end) {
+            job.start_following();
+            tokio::select! {
+                biased;
+                _picked_up = turn => {}
+                () = job.cancelled() => {}
+            }
+        }
+        self.withdraw();
+        job.warn_of_limit();
+        job.check_awake()
+    }
+}
+
+impl Job {
+    /// The calls of a handler that is stopped do not fail by themselves, and it does not cancel them by its own decision.
+    pub(super) fn records_errors(&self) -> bool {
+        let is_stopped =
+            must_stop(self.stop_reason()) || self.check_run().and_then(|()| self.check_unreturned()).is_err();
+        !is_stopped && !self.run.task.is_resident()
+    }
+
+    /// To be called before a call begins.
+    pub(super) fn note_time(&self) {
+        let running_ms = self.now().saturating_sub(self.run.task.head.at);
+        self.run.journal.lock().replay.note_time(running_ms);
+    }
+
+    /// Begins a call. Returns how it has ended in an earlier run, if it has.
+    pub(super) async fn open_call(&self, name: &str) -> Result<(OpenCall<'_>, Option<Delivery>)> {
+        loop {
+            // Without an event loop, a handler makes its next call only when it has taken the last outcome.
+            if !self.runner.crew.rounds.borrow().has_event_loop {
+                self.run.journal.lock().replay.acknowledge(None);
+            }
+            self.note_time();
+            let (id, recorded) = self.run.journal.lock().begin_call(name);
+            let call = OpenCall { job: self, state: CallState { id, began: time::now() } };
+            self.run.wakers.order.notify_one();
+            match recorded {
+                Some(Delivery { end: CallEnd::Abandoned, open_ms, .. }) => {
+                    self.until_cancelled_again(name, open_ms).await?;
+                }
+                _ => return Ok((call, recorded)),
+            }
+            call.withdraw();
+        }
+    }
+
+    /// A call that an earlier run has cancelled gets no answer, so that this run cancels it too. If this returns, the
+    /// code has changed.
+    #[boxed]
+    async fn until_cancelled_again(&self, name: &str, open_ms: u64) -> Result<()> {
+        let _work = self.work(name)?;
+        let mut waited_ms = 0;
+        while waited_ms < open_ms + PASS_OVER_MS {
+            let ends = self.run.journal.lock().replay.ends();
+            tick().await;
+            self.check_open()?;
+            let journal = self.run.journal.lock();
+            // The winner of its race may come late in a long replay.
+            let is_replaying = journal.replay.ends() != ends && !journal.replay.is_live();
+            waited_ms = if is_replaying { 0 } else { waited_ms + TICK_MS };
+        }
+        self.run.journal.lock().replay.log(Event::Retried(name.into()));
+        Ok(())
+    }
+
+    /// Makes a call that waits for a checkpoint, and returns that in its turn.
+    pub(super) async fn in_order(
+        &self,
+        name: &str,
+        wait: impl Future<Output = Result<Stored>>,
+    ) -> Result<Stored> {
+        let ordered = async {
+            self.note_activity();
+            let (call, recorded) = self.open_call(name).await?;
+            let stored = if self.was_interrupted(name, recorded.as_ref()) {
+                Err(Self::interruption())
+            } else {
+                wait.await
+            };
+            if stored.as_ref().is_err_and(Self::is_interruption) {
+                return Err(self.raise_cancel(call, name).await);
+            }
+            if recorded.is_none() {
+                self.let_enqueues_catch_up().await;
+            }
+            // A wait whose outcome was there has written nothing.
+            if stored.is_ok() && self.has_unstored_effects() {
+                let _work = self.work(name)?;
+                self.store_events().await?;
+            }
+            match stored {
+                Ok(_) => call.end_in_order(Delivery::default()).await?,
+                Err(_) => call.withdraw(),
+            }
+            stored
+        };
+        super::branches::as_wait(ordered).await
+    }
+
+    /// To be called before the run does something new.
+    pub(super) async fn let_enqueues_catch_up(&self) {
+        if self.run.journal.lock().replay.expects_enqueue() {
+            let _work = self.work("");
+            tokio::select! {
+                biased;
+                () = async { tick().await; self.let_language_run().await } => {}
+                () = self.cancelled() => {}
+            }
+        }
+    }
+
+    /// Returns what tells a completed call of its turn; nothing if that is now.
+    fn queue(&self, call: CallId, end: Delivery) -> Option<oneshot::Receiver<oneshot::Sender<Infallible>>> {
+        let mut journal = self.run.journal.lock();
+        // Nothing follows the return of a handler, and a resident is never replayed.
+        if journal.has_returned() || self.run.task.is_resident() {
+            return None;
+        }
+        journal.complete(call, end, self.now());
+        if journal.replay.next() == Next::Deliver(call) && !journal.has_lent_place {
+            journal.deliver(call);
+            return None;
+        }
+        let (sender, turn) = oneshot::channel();
+        self.run.turns.lock().insert(call, sender);
+        self.run.wakers.changed();
+        Some(turn)
+    }
+
+    fn withdraw(&self, call: CallId) {
+        self.run.journal.lock().replay.withdraw(call);
+        self.run.turns.lock().remove(&call);
+        self.run.wakers.changed();
+    }
+
+    /// Delivers the ends that could not be delivered at once.
+    pub(super) async fn deliver_in_order(&self) -> Infallible {
+        let mut waited_ms = 0;
+        let mut last_mark = None;
+        loop {
+            let (next, ends, calls) = {
+                let replay = &self.run.journal.lock().replay;
+                (replay.next(), replay.ends(), replay.open_calls())
+            };
+            if last_mark.replace((next, ends, calls)) != Some((next, ends, calls)) {
+                waited_ms = 0;
+            }
+            match next {
+                Next::Nothing => self.run.wakers.order.notified().await,
+                Next::Deliver(call) => self.deliver(call).await,
+                Next::Settle => {
+                    self.let_language_run().await;
+                    self.run.journal.lock().replay.settle(ends);
+                }
+                Next::WaitMs(limit_ms) if waited_ms >= limit_ms => self.pass_over(),
+                Next::WaitMs(_) => tokio::select! {
+                    biased;
+                    () = self.run.wakers.order.notified() => {}
+                    // The time of a language that is too busy to run the handler does not count.
+                    () = async { tick().await; self.let_language_run().await } => waited_ms += TICK_MS,
+                },
+            }
+        }
+    }
+
+    async fn deliver(&self, call: CallId) {
+        self.until_placed().await;
+        let turn = {
+            let mut journal = self.run.journal.lock();
+            // An earlier outcome may have come meanwhile, or the handler has cancelled the call.
+            if journal.replay.next() != Next::Deliver(call) {
+                return;
+            }
+            journal.deliver(call);
+            self.run.turns.lock().remove(&call)
+        };
+        let (receipt, picked_up) = oneshot::channel();
+        drop(turn.map(|turn| turn.send(receipt)));
+        tokio::select! {
+            biased;
+            _ = picked_up => {}
+            () = time::sleep_awake(time::awake() + RUST_PICK_UP), if self.runner.runtime.host == Host::Rust => {}
+        }
+    }
+
+    fn pass_over(&self) {
+        let Some(name) = self.run.journal.lock().replay.pass_over() else { return };
+        const MESSAGE: &str = "a run does not make a call of an earlier run, which is passed over: \
+            the code has changed, the call is inside once, or it depends on something outside of once";
+        // After a deploy this is normal, but in a test the code stays the same.
+        if self.runner.pool.shared.engine.replays() {
+            tracing::warn!(id = ?self.id(), kind = ?self.kind(), ?name, "{MESSAGE}");
+        } else {
+            tracing::info!(id = ?self.id(), kind = ?self.kind(), ?name, "{MESSAGE}");
+        }
+    }
+}
+
+/// The end of a function that has failed.
+pub(super) fn error_end(end: CallEnd, first_line: &str, error_detail: Bytes) -> Delivery {
+    Delivery { end, error: SmolStr::new(first_line), error_detail, ..Delivery::default() }
+}
+
+pub(super) async fn tick() {
+    time::sleep_awake(time::awake() + Duration::from_millis(TICK_MS)).await;
+}

@@ -1,0 +1,9 @@
+//! Adding, scheduling and awaiting tasks.
+
+pub(super) mod batch;
+pub(super) mod enqueue;
+pub(super) mod requests;
+pub(super) mod schedule;
+mod statements;
+pub(super) mod task;
+pub(super) mod zones;

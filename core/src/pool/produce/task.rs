@@ -1,0 +1,424 @@
+//! A task, for the programs that wait for it.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use ponos_base::rt::Pass;
+use ponos_base::time;
+use ponos_engine::pool::Topic;
+use ponos_macros::boxed;
+use ponos_model::error::{Error, ErrorKind, Result, quoted};
+use ponos_pool_model::pool::TaskId;
+use ponos_pool_model::pool::archive::Archived;
+use ponos_pool_model::pool::command::{Command, Reply};
+use ponos_pool_model::pool::keys::{self, Fields, part};
+use ponos_pool_model::pool::records::{self, State};
+use ponos_pool_model::pool::task::{self, Options, Outcome, is_id};
+use ponos_pool_model::pool::wire::Wire;
+
+use crate::handle::Handle;
+use crate::pool::Pool;
+use crate::pool::options::TaskOptions;
+use crate::pool::shared::Shared;
+use crate::pool::shared::location::Location;
+use crate::pool::shared::patience::Patience;
+
+/// How long a caller waits for a notice, at least, before it looks by itself.
+const LOOK: Duration = Duration::from_secs(1);
+
+/// How long it waits for a handler that has not returned yet, before it looks again.
+const EARLY: Duration = Duration::from_millis(10);
+
+/// A task of a pool.
+#[derive(Clone, Debug)]
+pub struct Task {
+    pub(crate) shared: Location,
+    pub(crate) id: TaskId,
+    pub(crate) is_new: bool,
+}
+
+impl Task {
+    /// Whether the call that has returned this handle has added the task. It is false if a task with that [id](crate::pool::TaskOptions::id)
+    /// was there, or has got the payload by debouncing. If two calls race and one loses its connection, both may say true.
+    #[must_use]
+    pub const fn is_new(&self) -> bool {
+        self.is_new
+    }
+}
+
+pub(crate) fn gone() -> Error {
+    Error::not_found(
+        "there is no such task: it has ended and is not kept any more (see keep_done_for and keep_done of the workers), \
+         it was never added, its transaction has not committed, or it was lost in a failover or a restart of the server",
+    )
+}
+
+impl Pool {
+    /// Returns a task by its id, as [`Task::id`] returns it, in any process.
+    ///
+    /// *Errors*: `Invalid` for a bad id. *Cost*: none; it does not check whether the task exists.
+    pub fn task(&self, id: &str) -> Result<Task> {
+        if !is_id(id) {
+            let message = format!(
+                "{} is no id of a task of this pool: use the one that `enqueue` has returned; if you gave it this id, that is {}",
+                quoted(id),
+                quoted(&task::id(&self.tenant, id))
+            );
+            return Err(Error::invalid(message).at("pool.task", self.name()));
+        }
+        Ok(self.handle(id.into()))
+    }
+
+    pub(crate) fn handle(&self, id: TaskId) -> Task {
+        let shared =
+            self.parts().map_or_else(|| Location::known(self.shared.clone()), |whole| whole.location(&id));
+        Task { shared, id, is_new: false }
+    }
+
+    /// Ends a task whose handler has returned [`Done::Later`](crate::pool::Done::Later), with a result or an error.
+    /// Any process can do this, once. If the handler has not returned yet, this waits for it.
+    ///
+    /// *Errors*: `Conflict` if the task does not wait for this (any more); `Invalid` for a bad token;
+    /// `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    #[boxed]
+    pub async fn complete(&self, token: &str, end: Result<Bytes, String>) -> Result<()> {
+        let completed = async {
+            let _pass = self.shared.enter()?;
+            let wrong = || Error::invalid(format!("{} is no token of a task of this pool", quoted(token)));
+            let (prefix, rest) = token.split_once('.').ok_or_else(wrong)?;
+            let (start, name) = rest.split_once('.').ok_or_else(wrong)?;
+            let start = start.parse().map_err(|_| wrong())?;
+            let task = self.task(&format!("{prefix}.{name}")).map_err(|_| wrong())?;
+            end.iter().try_for_each(|result| self.shared.check_size("the result", result))?;
+            task.complete(start, end.map_or_else(Outcome::Failed, Outcome::Done)).await
+        };
+        completed.await.map_err(|error: Error| error.at("pool.complete", self.name()))
+    }
+}
+
+impl Task {
+    /// Its id, which is valid in all processes: see [`Pool::task`].
+    #[must_use]
+    pub fn id(&self) -> String {
+        self.id.to_string()
+    }
+
+    /// Lets a call in, and finds the part of the task.
+    pub(crate) async fn enter(&self) -> Result<Pass> {
+        let pass = self.shared.enter()?;
+        self.shared.find(&self.id).await?;
+        Ok(pass)
+    }
+
+    pub(crate) fn at(&self, operation: &'static str) -> impl FnOnce(Error) -> Error + '_ {
+        move |error| error.at(operation, &self.shared.id.name)
+    }
+
+    /// Waits until its handler has [reported](crate::pool::Job::progress) a progress other than `seen`, and returns it; `None` if
+    /// the task has ended without one.
+    ///
+    /// *Errors*: as [`Task::info`]. Cancel safe. *Consistency*: the latest report; earlier ones may be skipped. *Cost*: as
+    /// [`Task::result`], and a round trip for each report.
+    ///
+    /// ```
+    /// # let runtime = tokio::runtime::Runtime::new()?;
+    /// # runtime.block_on(async {
+    /// use ponos::pool::{Handlers, Job};
+    /// let pool = ponos::Ponos::open("memory://").await?.pool("videos").await?;
+    /// let _worker = pool.work(Handlers::new().on("encode", async |job: Job| job.progress("100 %").await)).await?;
+    /// let (task, mut seen) = (pool.enqueue("encode", "").await?, ponos::Bytes::new());
+    /// while let Some(progress) = task.next_progress(&seen).await? {
+    ///     seen = progress;
+    /// }
+    /// assert_eq!(seen, "100 %");
+    /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    #[boxed]
+    pub async fn next_progress(&self, seen: &[u8]) -> Result<Option<Bytes>> {
+        drop(self.enter().await.map_err(self.at("task.next_progress"))?);
+        let next = || async {
+            let task = self.shared.or_gone(self.shared.task(&self.id).await?).await?;
+            let progress = self.shared.get(&[keys::parts(&task).then(part::PROGRESS)]).await?.pop().flatten();
+            let progress = progress.filter(|progress| !progress.is_empty() && progress != seen);
+            Ok((progress.is_some() || task.head.state.has_ended()).then_some(progress))
+        };
+        self.shared.wait(&self.id, next).await.map_err(self.at("task.next_progress"))
+    }
+
+    /// Returns its payload, for example to export or correct a task that was given up.
+    ///
+    /// *Errors*: as [`Task::info`]; `NotFound` also if it is done, and its [record](crate::pool::WorkOptions::keep_record_bytes) is not kept.
+    /// *Cost*: one round trip; two if it is done.
+    pub async fn payload(&self) -> Result<Bytes> {
+        let payload = async {
+            let _pass = self.enter().await?;
+            Ok(self.input().await?.2)
+        };
+        payload.await.map_err(self.at("task.payload"))
+    }
+
+    /// Returns the headers that it was added with, such as the context of its trace.
+    ///
+    /// *Errors*, *cost*: as [`Task::payload`].
+    pub async fn headers(&self) -> Result<Vec<(String, Bytes)>> {
+        let headers = async {
+            let _pass = self.enter().await?;
+            Ok(self.input().await?.1.headers.into_iter().map(|(name, value)| (name, value.into())).collect())
+        };
+        headers.await.map_err(self.at("task.headers"))
+    }
+
+    /// The task with its options and its payload.
+    #[boxed]
+    pub(crate) async fn input(&self) -> Result<(records::Task, Options, Bytes)> {
+        let (task, mut body) = self.shared.or_gone(self.shared.task_with_body(&self.id).await?).await?;
+        if task.head.state == State::Done {
+            let archived = self.shared.get(&[keys::archived(task.head.at)]).await?.pop().flatten();
+            let missing = || {
+                Error::not_found(
+                    "the task is done, and only its result is kept: see keep_record_bytes of the workers",
+                )
+            };
+            body = archived.and_then(Archived::decode).ok_or_else(missing)?.body;
+        }
+        let (options, payload) =
+            task.input(&body).ok_or_else(|| crate::pool::shared::reads::unreadable(&self.id))?;
+        Ok((task, options, payload))
+    }
+
+    /// Ends the run that was left open at this start.
+    #[boxed]
+    async fn complete(&self, start: u32, outcome: Outcome) -> Result<()> {
+        let _pass = self.enter().await?;
+        let deadline = time::now() + self.shared.timeout;
+        loop {
+            let (task, body) = self.shared.or_gone(self.shared.task_with_body(&self.id).await?).await?;
+            match (task.head.state, task.head.starts == start) {
+                (State::Open, true) => return self.shared.complete(&task, &body, outcome).await,
+                (State::Running, true) if time::now() + EARLY <= deadline => {
+                    time::sleep(time::jitter(EARLY)).await;
+                }
+                _ => return Err(not_open()),
+            }
+        }
+    }
+
+    /// Waits until a worker has started it, at most for this time.
+    ///
+    /// *Errors*: `Timeout` if it still waits, and it may start later; `Conflict` if it has ended without a start; those
+    /// of [`Task::info`]. *Cost*: it polls, at first after 2 ms and at last four times a second.
+    #[boxed]
+    pub async fn started(&self, within: Duration) -> Result<()> {
+        let started = async {
+            let mut patience = Patience::new(within);
+            loop {
+                drop(self.enter().await?);
+                let task = self.shared.or_gone(self.shared.task(&self.id).await?).await?;
+                if task.head.starts > 0 {
+                    return Ok(());
+                }
+                if task.head.state.has_ended() {
+                    return Err(Error::conflict(self.shared.explain(&task).await?));
+                }
+                if !patience.pause().await {
+                    return Err(Error::timeout("the task is stored, but no worker has started it yet"));
+                }
+            }
+        };
+        started.await.map_err(self.at("task.started"))
+    }
+
+    /// Waits until the task has ended, and returns the result of its handler; an empty one if that is not
+    /// [kept](TaskOptions::keep_result). A handler of the same pool that waits here does not count for the concurrency of its
+    /// worker meanwhile. [`Job::call`](crate::pool::Job::call) also frees its memory and its place in the limits.
+    ///
+    /// *Errors*: `Conflict` if it was given up or cancelled, with the reason; `NotFound` if it ended long
+    /// ago; `Closed`, `Timeout`, `Unavailable`. Cancel safe: you can call it again. *Cost*: a round trip, another
+    /// when it has ended, and some while it runs, in case a message was lost: about 60 in the first hour.
+    #[boxed]
+    pub async fn result(&self) -> Result<Bytes> {
+        drop(self.enter().await.map_err(self.at("task.result"))?);
+        let end = || async {
+            let (task, result) = self.shared.or_gone(self.shared.task_with_body(&self.id).await?).await?;
+            match task.head.state {
+                State::Done => Ok(Some(if task.head.discards { Bytes::new() } else { result })),
+                State::Dead | State::Cancelled => Err(Error::conflict(self.shared.explain(&task).await?)),
+                _ => Ok(None),
+            }
+        };
+        let result = self.shared.parents.lend_during(&self.id, self.shared.wait(&self.id, end));
+        result.await.map_err(self.at("task.result"))
+    }
+
+    /// As [`Task::result`], but waits at most for this time.
+    ///
+    /// *Errors*: `Timeout` if it has not ended by then: it goes on; those of [`Task::result`].
+    #[boxed]
+    pub async fn result_within(&self, timeout: Duration) -> Result<Bytes> {
+        tokio::select! {
+            biased;
+            result = self.result() => result,
+            () = time::sleep(timeout.min(Duration::from_millis(ponos_pool_model::pool::NEVER))) => {
+                let message = format!("the task has not ended within {timeout:?}; it is not cancelled");
+                Err(Error::timeout(message)).map_err(self.at("task.result"))
+            }
+        }
+    }
+
+    /// Cancels the task. If it waits, it does not start. If it runs, its handler is
+    /// [notified](crate::pool::Job::cancelled), and it is not retried. One that [compensates](crate::pool::KindOptions::compensates) ends when it has done so.
+    /// A task whose stored record is unreadable is deleted.
+    ///
+    /// *Errors*: `NotFound` if it ended long ago; `Closed`, `Timeout`, `Unavailable`. *Consistency*:
+    /// idempotent. *Cost*: one round trip; three if it runs. If the last worker of the pool has died with it, this waits for a
+    /// lease to be sure of that.
+    #[boxed]
+    pub async fn cancel(&self) -> Result<()> {
+        let cancelled = async {
+            let _pass = self.enter().await?;
+            let reply = self.shared.apply(Command::Cancel(self.id.clone())).await?;
+            if matches!(reply, Reply::Existing(_)) {
+                self.end_if_orphaned().await.map_err(|error| error.with_maybe_applied(true))?;
+            }
+            Ok(())
+        };
+        cancelled.await.map_err(self.at("task.cancel"))
+    }
+
+    /// Ends a cancelled task whose worker has died, if no other worker is there to do so.
+    async fn end_if_orphaned(&self) -> Result<()> {
+        let running = self.shared.task(&self.id).await?.filter(|task| task.head.state == State::Running);
+        let Some(task) = running.filter(|task| task.head.cancelled) else { return Ok(()) };
+        if self.shared.evict_if_last(task.head.worker).await? {
+            // Its id may have another task by now.
+            let is_same =
+                self.shared.task(&self.id).await?.is_some_and(|now| now.head.order == task.head.order);
+            if is_same {
+                self.shared.apply(Command::Cancel(self.id.clone())).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker. A task that is
+    /// [waiting](crate::pool::TaskState::Waiting) runs, and waits again if its code still has that wait.
+    ///
+    /// *Errors*: `Conflict` if it is not delayed, retrying or waiting; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
+    #[boxed]
+    pub async fn run_now(&self) -> Result<()> {
+        let promoted = async {
+            let _pass = self.enter().await?;
+            let reply = self.shared.apply(Command::RunNow(self.id.clone())).await;
+            reply.map(drop).map_err(conflict("the task is neither delayed nor retrying: ask why it waits"))
+        };
+        promoted.await.map_err(self.at("task.run_now"))
+    }
+
+    /// Deletes the task with its payload, result and attempts. If it waits, it is cancelled first; so are tasks that wait for it.
+    /// Its id is free again. One that runs has to be cancelled first; until its handler returns, that still counts for its key and limits.
+    ///
+    /// *Errors*: `Conflict` if it runs and is not cancelled; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
+    #[boxed]
+    pub async fn delete(&self) -> Result<()> {
+        let deleted = async {
+            let _pass = self.enter().await?;
+            self.delete_in(self.shared.or_gone(self.shared.task(&self.id).await?).await?.head.state).await
+        };
+        deleted.await.map_err(self.at("task.delete"))
+    }
+
+    /// Deletes it unless it has left this state: a dead letter that was resumed meanwhile is wanted again.
+    #[boxed]
+    pub(crate) async fn delete_in(&self, mut state: State) -> Result<()> {
+        let _pass = self.enter().await?;
+        loop {
+            match self.shared.apply(Command::Delete((self.id.clone(), state))).await {
+                Ok(Reply::Existing(_)) if state.has_ended() => {}
+                Ok(Reply::Existing(_)) => state = State::Cancelled,
+                // The reply to the first attempt was lost.
+                Err(error) if error.kind() == ErrorKind::NotFound && error.maybe_applied() => return Ok(()),
+                reply => {
+                    return reply
+                        .map(drop)
+                        .map_err(conflict("the task runs, or has just changed: cancel it first"));
+                }
+            }
+        }
+    }
+}
+
+/// Gives a conflict its message.
+fn conflict(message: &'static str) -> impl FnOnce(Error) -> Error {
+    move |error| match error.kind() {
+        ErrorKind::Conflict => Error::conflict(message).with_maybe_applied(error.maybe_applied()),
+        _ => error,
+    }
+}
+
+fn not_open() -> Error {
+    Error::conflict("the task is not open: it has ended, or nobody completed it in time")
+}
+
+impl Handle<Shared> {
+    /// What was read of a task, or the likeliest reason why it is missing.
+    pub(crate) async fn or_gone<T>(&self, found: Option<T>) -> Result<T> {
+        match found {
+            Some(found) => Ok(found),
+            None if self.read(|| self.link.has_lost_writes()).await? => Err(Error::not_found(
+                "there is no such task, and the server has lost writes of this client (a failover or a restart, or the pool was \
+                 deleted): enqueue it again, unless it has run",
+            )),
+            None => Err(gone()),
+        }
+    }
+
+    /// Calls `look` now and whenever a task changes, until it finds something. A notice may be lost, so it is also called after an
+    /// eighth of the time that the caller has waited.
+    async fn wait<T, F: Future<Output = Result<Option<T>>>>(
+        &self,
+        id: &TaskId,
+        look: impl Fn() -> F,
+    ) -> Result<T> {
+        drop(self.enter()?); // who waits does not keep the pool from closing
+        let mut waiter = self.waiters.add(id);
+        self.read(|| self.link.listen(Topic::Callers)).await?;
+        let (began, mut found) = (time::awake(), look().await?);
+        loop {
+            let (None, Some(changed)) = (&found, &mut waiter.changed) else {
+                return found.ok_or_else(|| self.closed());
+            };
+            let pause = time::jitter(((time::awake() - began) / 8).max(LOOK));
+            tokio::select! {
+                biased;
+                _ = changed.changed() => {}
+                () = time::sleep_awake(time::awake() + pause) => {}
+            }
+            found = match look().await {
+                // It goes on waiting while the engine is out of reach.
+                Err(error) if error.is_outage() => None,
+                found => found?,
+            };
+        }
+    }
+
+    /// Ends a task that is open.
+    #[boxed]
+    pub(crate) async fn complete(&self, task: &records::Task, body: &Bytes, outcome: Outcome) -> Result<()> {
+        let options = task.input(body).unwrap_or_default().0;
+        let end = task.end(&options, outcome, self.engine.now(), time::random_u64());
+        self.apply(Command::Complete(end)).await.map(drop).map_err(|error| match error.kind() {
+            ErrorKind::Fenced => not_open().with_maybe_applied(error.maybe_applied()),
+            _ => error,
+        })
+    }
+}
+
+impl TaskOptions {
+    /// Makes it depend on `task`: it starts only when that task is done, and is cancelled with it. Call this
+    /// again for several tasks.
+    #[must_use]
+    pub fn after(mut self, task: &Task) -> Self {
+        self.after.push(task.id());
+        self
+    }
+}

@@ -1,0 +1,8 @@
+//! What a worker does beside running tasks: routes, schedules, retention, repairs and reports.
+
+mod chores;
+mod dead_letters;
+mod losses;
+pub(super) mod observations;
+mod report;
+mod retention;
