@@ -1,14 +1,14 @@
 //! Tasks and residents whose handlers are of another language.
 
 use std::ops::RangeInclusive;
-use std::sync::{Arc, OnceLock};
+use std::sync::OnceLock;
 
 use ponos_base::handler::{Call, Host, Runtime};
 use ponos_model::error::Result;
 
 use super::resident::mailbox::Mailbox;
-use super::worker::run::{Run, SharedRun};
-use super::worker::{Done, Handler, Handlers, Job, Worker};
+use super::worker::run::SharedRun;
+use super::worker::{Done, Handlers, Job, Worker};
 use crate::pool::{KindOptions, Pool, WorkOptions};
 
 /// A task that such a handler works on.
@@ -29,8 +29,7 @@ impl Pool {
     ) -> Result<Worker> {
         let mut handlers = Handlers::new();
         for (kind, versions, defaults) in kinds {
-            handlers.kinds.insert(kind.clone(), Handler { versions: versions.into_inner(), call: None });
-            handlers.defaults.insert(kind, defaults);
+            handlers = handlers.hosted(&kind, versions).defaults(&kind, defaults);
         }
         self.start_worker(handlers, options, Host::Foreign).await
     }
@@ -45,18 +44,6 @@ impl Worker {
     #[doc(hidden)]
     pub fn task(&self, SharedRun(run): SharedRun) -> Box<HostedTask> {
         Box::new(HostedTask { job: Job::new(self.runners[run.part].clone(), run), mailbox: OnceLock::new() })
-    }
-}
-
-impl Run {
-    /// Has the language run its handler.
-    pub(super) async fn host(self: &Arc<Self>) -> Result<Done, String> {
-        let end = self.call.host(SharedRun(self.clone())).await;
-        match self.control.borrow().meaning.clone() {
-            // A handler may give up and then fail, so that its error is logged.
-            Some(Done::GiveUp(reason)) => Ok(Done::GiveUp(reason)),
-            meaning => end.map(|result| meaning.unwrap_or(Done::Result(result))),
-        }
     }
 }
 

@@ -11,10 +11,10 @@ use ponos_pool_model::pool::records::{State, Task};
 use super::cascade::Cascade;
 use super::repair::Repair;
 use crate::pool::Pool;
-use crate::pool::inspect::info::TaskState;
 use crate::pool::shared::after;
 use crate::pool::shared::filter::TaskFilter;
 use crate::pool::shared::scan::{Order, PAGE, Scan};
+use crate::pool::shared::states::TaskState;
 
 /// The result of a bulk change.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -201,5 +201,28 @@ impl Pool {
             (Action::Cancel, _) => task.cancel().await,
             (Action::Delete, state) => task.delete_in(state).await,
         }
+    }
+}
+
+impl Pool {
+    /// [Resumes](Task::resume) the tasks that are dead, parked or retrying, at most `most`, and returns how many.
+    ///
+    /// *Errors*: `Invalid` for another state; `Closed`, `Timeout`, `Unavailable`. *Consistency*: not atomic; a task
+    /// is skipped if it has changed meanwhile, or if its unique name is taken. *Cost*: that of [`Pool::tasks`], and one
+    /// round trip for each.
+    #[boxed]
+    pub async fn resume_all(&self, state: TaskState, most: usize) -> Result<usize> {
+        let resumed = async {
+            if let Some(whole) = self.parts() {
+                return whole.resume_all(state, most).await;
+            }
+            if !matches!(state, TaskState::Dead | TaskState::Parked | TaskState::Retrying) {
+                let state = state.as_str();
+                return Err(Error::invalid(format!("state={state} must be dead, parked or retrying")));
+            }
+            let _pass = self.shared.enter()?;
+            Repair::new(&self.shared).resume_many(self.shared.first_tasks(state, most).await?).await
+        };
+        resumed.await.map_err(|error| error.at("pool.resume_all", self.name()))
     }
 }

@@ -7,3 +7,5 @@ mod pause;
 pub(super) mod repair;
 mod resume;
 pub(super) mod resume_plan;
+mod task;
+mod workers;

@@ -11,7 +11,7 @@ use ponos_pool_model::pool::wire::Wire;
 
 use super::repair::Repair;
 use super::resume_plan::{ResumeOptions, ResumePlan};
-use crate::pool::produce::task::Task;
+use crate::pool::shared::task::Task;
 
 impl Task {
     /// Starts a task again that is dead, parked or cancelled, with all its retries, and with another payload if there is one.

@@ -12,6 +12,7 @@ use std::task::{Context, Wake, Waker};
 
 use ponos_pool_model::pool::idleness::Branches;
 
+use crate::pool::worker::job::Job;
 use crate::pool::worker::run::Run;
 
 thread_local! {
@@ -34,7 +35,7 @@ impl Wake for HandlerWaker {
 }
 
 /// Runs a handler, and reports its branches whenever it waits.
-pub(crate) async fn observe<T>(run: &Run, handler: impl Future<Output = T>) -> T {
+pub(super) async fn observe<T>(run: &Run, handler: impl Future<Output = T>) -> T {
     let mut handler = pin!(handler);
     poll_fn(|context| {
         // A new one for each poll, because a future that has ended may have left an old clone behind.
@@ -46,7 +47,7 @@ pub(crate) async fn observe<T>(run: &Run, handler: impl Future<Output = T>) -> T
         let outer = POLLED.replace(Some(counted.clone()));
         let polled = handler.as_mut().poll(&mut Context::from_waker(&counted.clone().into()));
         POLLED.set(outer);
-        if polled.is_pending() && run.wakers.start.is_completed() {
+        if polled.is_pending() && run.durable.is_followed.get().is_some() {
             run.report_branches(branches_of(run, &counted));
         }
         polled
@@ -56,7 +57,7 @@ pub(crate) async fn observe<T>(run: &Run, handler: impl Future<Output = T>) -> T
 
 fn branches_of(run: &Run, waker: &Arc<HandlerWaker>) -> Branches {
     let waits = waker.waits.load(Ordering::Relaxed);
-    if waits != run.journal.lock().replay.open_calls() {
+    if waits != run.journal().replay.open_calls() {
         Branches::Unknown
     } else if Arc::strong_count(waker) > 1 || waker.is_woken.load(Ordering::SeqCst) {
         Branches::Running
@@ -74,7 +75,7 @@ pub(super) async fn as_wait<T>(call: impl Future<Output = T>) -> T {
 }
 
 /// Runs a future that is neither a wait nor a branch.
-pub(crate) async fn unobserved<T>(future: impl Future<Output = T>) -> T {
+pub(super) async fn unobserved<T>(future: impl Future<Output = T>) -> T {
     without_branch(future, 0).await
 }
 
@@ -92,4 +93,11 @@ async fn without_branch<T>(future: impl Future<Output = T>, waits: usize) -> T {
         polled
     })
     .await
+}
+
+impl Job {
+    /// Waits until the handler should stop.
+    pub async fn cancelled(&self) {
+        unobserved(self.cancellation.cancelled()).await;
+    }
 }

@@ -29,7 +29,7 @@ impl Job {
     /// [`compensates`](crate::pool::KindOptions::compensates).
     #[must_use]
     pub fn cancel_cause(&self) -> Option<&'static str> {
-        self.run.journal.lock().cancel_cause()
+        self.run.journal().cancel_cause()
     }
 
     /// Whether a handler that ends with this error only passes its cancel on.
@@ -50,22 +50,21 @@ impl Job {
 
     /// Whether an earlier run has chosen this call to raise the cancel.
     pub(super) fn was_interrupted(&self, name: &str, recorded: Option<&Delivery>) -> bool {
-        recorded
-            .map_or_else(|| self.run.journal.lock().is_interrupted(name), |it| it.end == CallEnd::Interrupted)
+        recorded.map_or_else(|| self.run.journal().is_interrupted(name), |it| it.end == CallEnd::Interrupted)
     }
 
     /// Ends a call with the cancel, and returns the error for the handler.
     #[boxed]
     pub(super) async fn raise_cancel(&self, call: OpenCall<'_>, name: &str) -> Error {
         let raised = async {
-            self.run.journal.lock().interrupt(name);
+            self.run.journal().interrupt(name);
             self.decide_cancel().await?;
             call.end_in_order(Delivery { end: CallEnd::Interrupted, ..Delivery::default() }).await
         };
         if let Err(error) = raised.await {
             return error;
         }
-        self.run.journal.lock().raise_cancel(name);
+        self.run.journal().raise_cancel(name);
         let what = if self.cancel_cause() == Some(EXPIRED) { "has expired" } else { "is cancelled" };
         Error::conflict(format!("the task {what}: {CANCEL_ADVICE}"))
     }
@@ -77,7 +76,7 @@ impl Job {
         // The call may be inside a function of `once`, which cannot end without it.
         for _ in 0..RUNNING_BRANCH_MS / TICK_MS {
             let ends = {
-                let journal = self.run.journal.lock();
+                let journal = self.run.journal();
                 // The open calls may all have lost a race, and then nobody would see their errors.
                 let may_lack_branch = journal.replay.is_behind() || journal.replay.are_all_overtaken();
                 if !journal.is_cancel_pending()
@@ -90,11 +89,11 @@ impl Job {
             tick().await;
             self.let_language_run().await;
             self.check_open()?;
-            let journal = self.run.journal.lock();
+            let journal = self.run.journal();
             let is_quiet = !journal.has_work_before_cancel() && journal.replay.ends() == ends;
             quiet_ms = if is_quiet { quiet_ms + TICK_MS } else { 0 };
         }
-        let children = self.run.journal.lock().decide_cancel();
+        let children = self.run.journal().decide_cancel();
         self.store_events().await?;
         for name in children {
             self.cancel_own_child(&name).await?;
@@ -106,14 +105,14 @@ impl Job {
 impl Runner {
     /// Lets the other branches end their compensations, after the first has passed the cancel on.
     #[boxed]
-    pub(crate) async fn until_branches_end(self: &Arc<Self>, run: &Arc<Run>) {
+    pub(super) async fn until_branches_end(self: &Arc<Self>, run: &Arc<Run>) {
         let job = Job::new(self.clone(), run.clone()).uncounted();
         let mut last_ends = None;
         let mut quiet_since = job.now();
         loop {
             tick().await;
             job.let_language_run().await;
-            let mut journal = run.journal.lock();
+            let mut journal = run.journal();
             let has_moved = last_ends.replace(journal.replay.ends()) != Some(journal.replay.ends());
             if journal.suspension().is_some() {
                 return;
@@ -131,9 +130,9 @@ impl Runner {
     }
 
     /// The outcome of a handler that has ended, if a compensation decides it.
-    pub(crate) fn outcome_of_compensation(&self, run: &Run, ended: &Result<Done, String>) -> Option<Outcome> {
+    pub(super) fn outcome_of_compensation(&self, run: &Run, ended: &Result<Done, String>) -> Option<Outcome> {
         let is_compensated = has_compensated(run, ended);
-        let mut journal = run.journal.lock();
+        let mut journal = run.journal();
         let Err(error) = ended else { return is_compensated.then_some(Outcome::Compensated) };
         if journal.spare_compensations(first_line(error)) {
             journal.stop(Outcome::Postponed(0));
@@ -159,7 +158,7 @@ impl Runner {
 
 /// Whether a handler has got its cancel, and has ended without a failure of its compensation.
 fn has_compensated(run: &Run, ended: &Result<Done, String>) -> bool {
-    let journal = run.journal.lock();
+    let journal = run.journal();
     match ended {
         _ if journal.cancel_cause().is_none() => false,
         Ok(done) => matches!(done, Done::Result(_) | Done::Again(_)),

@@ -3,10 +3,13 @@
 //! A run ends once at each point where the death of its worker would repeat or lose something. It is stopped like a suspended
 //! one, so it uses no retry and makes no suspect. Unlike that, it stores nothing more but its log.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
+use std::sync::OnceLock;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use ponos_base::handler::Host;
 use ponos_base::time;
 use ponos_engine::crash_points::{MAX_CRASHES_PER_SUBJECT, Visit};
@@ -20,7 +23,6 @@ use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
 
 use super::suspension::suspended;
-use crate::pool::worker::crash_state::CrashState;
 use crate::pool::worker::done::Done;
 use crate::pool::worker::job::Job;
 use crate::pool::worker::run::Run;
@@ -56,9 +58,18 @@ impl fmt::Display for Point<'_> {
     }
 }
 
+/// The state of crash injection in one run.
+#[derive(Default)]
+pub(super) struct CrashState {
+    /// The line for the task's log, once the run has crashed.
+    pub(super) line: OnceLock<String>,
+    /// By method and name.
+    pub(super) call_counts: Mutex<BTreeMap<(&'static str, String), u64>>,
+}
+
 impl CrashState {
     /// Refuses what a dead worker could not have sent: the events of its run, and the checkpoints of other branches.
-    pub(crate) fn check_command(&self, command: &Command) -> Result<()> {
+    pub(super) fn check_command(&self, command: &Command) -> Result<()> {
         match command {
             _ if self.line.get().is_none() => Ok(()),
             Command::Write(write) if write.part == part::LOG => Ok(()),
@@ -85,20 +96,13 @@ impl Job {
         self.crash_after(Point::Call { method: "once", name, earlier: 0 })
     }
 
-    pub(crate) fn crash_before_done_with(&self) -> Result<()> {
+    pub(super) fn crash_before_done_with(&self) -> Result<()> {
         self.crash("before", Point::End("done_with"))
     }
 
-    /// May crash before a turn with this number of messages is stored.
-    pub(crate) fn crash_before_turn(&self, messages: usize) -> Result<()> {
-        if messages == 0 {
-            return Ok(());
-        }
-        let accepted = {
-            let mail = &self.run.control.borrow().mail;
-            mail.next.saturating_sub(mail.messages.len() as u64)
-        };
-        self.crash("before", Point::Turn { last_message: accepted + messages as u64 })
+    /// May crash before the turn of a resident is stored that ends with this message.
+    pub(crate) fn crash_before_turn(&self, last_message: u64) -> Result<()> {
+        self.crash("before", Point::Turn { last_message })
     }
 
     /// Returns the number of earlier calls. It begins anew in each run, or a call that each run makes would always be a new point.
@@ -106,7 +110,7 @@ impl Job {
         if self.runner.pool.shared.engine.crash_points().is_none() {
             return 0;
         }
-        let mut counts = self.run.crash.call_counts.lock();
+        let mut counts = self.run.durable.crash.call_counts.lock();
         let count = counts.entry((method, name.to_owned())).or_default();
         *count += 1;
         *count - 1
@@ -119,7 +123,7 @@ impl Job {
 
 impl Runner {
     /// May crash a run whose handler has returned. A failure is left alone, because the test may have caused it only once.
-    pub(crate) fn crash_before_end(&self, run: &Run, ended: &Result<Done, String>) {
+    pub(super) fn crash_before_end(&self, run: &Run, ended: &Result<Done, String>) {
         let what = match ended {
             Ok(Done::Result(_)) => "the result",
             Ok(Done::Again(_)) => "again",
@@ -148,7 +152,7 @@ impl Runner {
             if visit != Visit::Crash {
                 return false;
             }
-            run.crash.line.get_or_init(|| line);
+            run.durable.crash.line.get_or_init(|| line);
             journal.stop(Outcome::Postponed(0))
         });
         if visit == Visit::LimitReached {
@@ -162,8 +166,8 @@ impl Runner {
     }
 
     /// If the run has crashed, waits until its code has ended, and logs the crash.
-    pub(crate) async fn finish_crash(&self, run: &Run) {
-        if let Some(line) = run.crash.line.get() {
+    pub(super) async fn finish_crash(&self, run: &Run) {
+        if let Some(line) = run.durable.crash.line.get() {
             self.until_crashed_code_ends(run).await;
             self.log_crash(run, line).await;
         }
@@ -172,7 +176,7 @@ impl Runner {
     #[boxed]
     async fn until_crashed_code_ends(&self, run: &Run) {
         // In a language that does not unwind, a function that calls its job after the crash never ends.
-        let never_unwinds = self.crew.rounds.borrow().never_unwinds;
+        let never_unwinds = self.crew.durable.rounds.borrow().never_unwinds;
         let limit = if never_unwinds { PATIENCE } else { MAX_UNWIND_TIME };
         let ended = async {
             if self.runtime.host == Host::Foreign {

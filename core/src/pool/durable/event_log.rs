@@ -24,7 +24,7 @@ const EVENTS_PER_PAGE: usize = 128;
 impl Job {
     /// Whether a crash now would repeat something that the handler has done. Its new log lines become events.
     pub(super) fn has_unstored_effects(&self) -> bool {
-        let replay = &mut self.run.journal.lock().replay;
+        let replay = &mut self.run.journal().replay;
         let has_lines = replay.has_new_lines();
         replay.log_new_lines();
         has_lines || replay.has_unstored_effect()
@@ -32,7 +32,7 @@ impl Job {
 
     /// Returns when the engine has all events so far.
     pub(super) async fn store_events(&self) -> Result<()> {
-        if self.run.journal.lock().replay.unstored().is_empty() {
+        if self.run.journal().replay.unstored().is_empty() {
             return Ok(());
         }
         let Self { runner, run, .. } = self.clone();
@@ -46,11 +46,11 @@ impl Job {
 
 impl Runner {
     #[boxed]
-    pub(crate) async fn write_events(&self, run: &Run) -> Result<()> {
-        let _writer = run.event_writer.lock().await;
+    pub(super) async fn write_events(&self, run: &Run) -> Result<()> {
+        let _writer = run.durable.event_writer.lock().await;
         let mut caught = Vec::new();
         let (checkpoints, events) = {
-            let mut journal = run.journal.lock();
+            let mut journal = run.journal();
             journal.replay.log_new_lines();
             caught.extend(journal.replay.unstored_errors().filter(|error| error.end.is_failure()).cloned());
             (journal.checkpoints_of_unstored_errors(), journal.replay.unstored().to_vec())
@@ -69,13 +69,13 @@ impl Runner {
                 Reply::Stored(stored) => stored,
                 _ => new,
             };
-            run.journal.lock().wrote(name, stored);
+            run.journal().wrote(name, stored);
         }
         for page in events.chunks(EVENTS_PER_PAGE) {
-            let position = run.journal.lock().replay.stored().len() as u64;
+            let position = run.journal().replay.stored().len() as u64;
             let part = part::EVENTS.to_vec().number(position).number(run.task.head.fence);
             self.write_part(run, &part, page.to_vec().encode()).await?;
-            let mut journal = run.journal.lock();
+            let mut journal = run.journal();
             journal.replay.mark_stored(page.len());
             journal.last_page = part;
         }
@@ -109,27 +109,31 @@ impl Runner {
 
     /// Stores what the next run needs to know of one that ends with this outcome.
     #[boxed]
-    pub(crate) async fn close_event_log(&self, run: &Run, outcome: &Outcome, has_returned: bool) {
+    pub(super) async fn close_event_log(&self, run: &Run, outcome: &Outcome, has_returned: bool) {
         let failure = match outcome {
             Outcome::Failed(error) | Outcome::GiveUp(error) => Some(error.as_str()),
             _ => has_returned.then_some(""),
         };
         if let Some(error) = failure {
-            let _writer = run.event_writer.lock().await;
+            let _writer = run.durable.event_writer.lock().await;
             report_errors(run, &self.end_attempt(run, error), error);
         }
         // A task without checkpoints starts afresh.
-        if !run.journal.lock().needs_events() {
+        if !run.journal().needs_events() {
             return;
         }
         // The next run will not write these lines of the log.
         run.until(|control| control.sent_lines >= control.lines).await;
         let is_waiting = matches!(outcome, Outcome::Wait(..));
-        let is_cached = is_waiting && run.journal.lock().log_writes(run.task.head.starts);
+        let is_cached = is_waiting && run.journal().log_writes(run.task.head.starts);
         // Without its last events, the next run is like one after a crash.
         if self.write_events(run).await.is_ok() && is_cached {
-            let snapshot = run.journal.lock().snapshot();
-            self.journals.lock().insert(&run.task, snapshot, self.crew.size());
+            let snapshot = run.journal().snapshot();
+            self.crew.durable.journals.lock().entry(self.index).or_default().insert(
+                &run.task,
+                snapshot,
+                self.crew.size(),
+            );
         }
     }
 }
@@ -146,7 +150,7 @@ fn report_errors(run: &Run, attempt: &FailedAttempt, error: &str) {
         );
     }
     // An attempt that has only replayed will fail in the same way each time.
-    let is_stuck = !error.is_empty() && !run.journal.lock().replay.is_live();
+    let is_stuck = !error.is_empty() && !run.journal().replay.is_live();
     if let Some(name) = attempt.kept.first().filter(|_| is_stuck) {
         tracing::warn!(
             ?id,

@@ -22,7 +22,7 @@ const TAKE_OVER_POLL: Duration = Duration::from_millis(25);
 
 /// What decides which rules a run gets.
 #[derive(Default)]
-pub(crate) struct RuleFacts {
+pub(super) struct RuleFacts {
     /// Whether its handler has made a call that release 0.3.0 lacks.
     has_exact_call: AtomicBool,
     /// Whether its task is cancelled. The end of a grace also cancels a handler, but then the task goes on.
@@ -33,7 +33,7 @@ pub(crate) struct RuleFacts {
 }
 
 impl RuleFacts {
-    pub(crate) fn note_cancel(&self) {
+    pub(super) fn note_cancel(&self) {
         self.is_cancelled.store(true, Ordering::Relaxed);
     }
 
@@ -54,8 +54,9 @@ impl Runner {
         let options = self.handlers.defaults.get(run.task.spec.kind.as_str());
         let has_exact_option =
             options.is_some_and(|options| options.compensates || options.on_dead.is_some());
-        self.named_exact_replay(run)
-            .unwrap_or_else(|| has_exact_option || run.rule_facts.has_exact_call.load(Ordering::Relaxed))
+        self.named_exact_replay(run).unwrap_or_else(|| {
+            has_exact_option || run.durable.rule_facts.has_exact_call.load(Ordering::Relaxed)
+        })
     }
 
     /// Warns once for a kind, unless the program has chosen its rules.
@@ -70,7 +71,7 @@ impl Runner {
     pub(super) fn end_attempt(&self, run: &Run, error: &str) -> FailedAttempt {
         let is_postponed = run.control.borrow().is_postponed;
         let is_new_work = is_postponed && !self.is_exact(run);
-        let mut journal = run.journal.lock();
+        let mut journal = run.journal();
         if is_new_work || self.named_exact_replay(run) == Some(false) {
             journal.release_errors();
         }
@@ -95,8 +96,8 @@ impl Runner {
     }
 
     /// Whether the failures before this run no longer count.
-    pub(crate) fn resets_failures(&self, run: &Run) -> bool {
-        let journal = run.journal.lock();
+    pub(super) fn resets_failures(&self, run: &Run) -> bool {
+        let journal = run.journal();
         if journal.resets_failures() {
             return true;
         }
@@ -115,7 +116,7 @@ impl Job {
     /// Notes a call that release 0.3.0 lacks.
     #[doc(hidden)]
     pub fn note_exact_call(&self) {
-        self.run.rule_facts.has_exact_call.store(true, Ordering::Relaxed);
+        self.run.durable.rule_facts.has_exact_call.store(true, Ordering::Relaxed);
     }
 
     /// Warns of a task that an exact replay would not add.
@@ -128,10 +129,10 @@ impl Job {
     /// Whether this step may begin although its task is cancelled. A handler that waits is never run for a cancel, so it cannot count
     /// on that, and has `compensates` instead.
     pub(super) fn may_clean_up(&self, name: &str) -> bool {
-        let facts = &self.run.rule_facts;
+        let facts = &self.run.durable.rule_facts;
         if !facts.is_cancelled.load(Ordering::Relaxed)
             || self.runner.is_exact(&self.run)
-            || self.run.journal.lock().has_limits()
+            || self.run.journal().has_limits()
         {
             return false;
         }
@@ -205,6 +206,6 @@ impl Job {
 }
 
 fn is_of_this_process(worker: &WorkerFacts) -> bool {
-    let own = crate::pool::inspect::workers::this_process(0, 0);
+    let own = crate::pool::shared::members::this_process(0, 0);
     worker.member.process.as_ref().is_some_and(|process| process.pid == own.pid && process.host == own.host)
 }

@@ -25,12 +25,12 @@ const TIME_LIMIT_MARGIN: Duration = Duration::from_millis(200);
 
 impl Run {
     pub(super) fn report_branches(&self, branches: Branches) {
-        if self.journal.lock().report_branches(branches) {
-            self.wakers.idleness.notify_one();
+        if self.journal().report_branches(branches) {
+            self.durable.wakers.idleness.notify_one();
         }
     }
 
-    pub(crate) fn warn_of_stopped_branch(&self) {
+    pub(super) fn warn_of_stopped_branch(&self) {
         tracing::warn!(
             id = ?self.task.id, kind = ?self.task.spec.kind,
             "a task is suspended beside other work or a timer of its handler, which goes on only after the wait: \
@@ -50,14 +50,15 @@ impl Job {
     #[doc(hidden)]
     pub fn note_activity(&self) {
         // A handler that was told to stop makes calls while it cleans up.
-        let was_just_stopped = self.run.stopped_at.get().is_some_and(|at| time::awake() < *at + PATIENCE);
+        let was_just_stopped =
+            self.run.durable.stopped_at.get().is_some_and(|at| time::awake() < *at + PATIENCE);
         let is_unwinding = was_just_stopped
-            && !self.runner.crew.rounds.borrow().never_unwinds
+            && !self.runner.crew.durable.rounds.borrow().never_unwinds
             && self.run.call.status().stage == Stage::Running;
-        if is_unwinding || !self.run.journal.lock().take_late_branch() {
+        if is_unwinding || !self.run.journal().take_late_branch() {
             return;
         }
-        if self.run.stopped_at.get().is_some() {
+        if self.run.durable.stopped_at.get().is_some() {
             tracing::warn!(
                 id = ?self.id(), kind = ?self.kind(),
                 "other work or a timer of a handler has ended after its task was suspended, and begins anew: \
@@ -66,7 +67,7 @@ impl Job {
         }
         self.run.stop_handler();
         // It has had its longest time already.
-        let Some(signal) = self.run.journal.lock().late_branch_signal() else {
+        let Some(signal) = self.run.journal().late_branch_signal() else {
             return self.run.warn_of_stopped_branch();
         };
         let run = self.run.clone();
@@ -87,12 +88,12 @@ impl Job {
         let mut idle_ms = 0;
         let mut last_mark = None;
         loop {
-            let mark = run.journal.lock().idle_mark();
+            let mark = run.journal().idle_mark();
             if std::mem::replace(&mut last_mark, mark) != mark {
                 idle_ms = 0;
             }
             if mark.is_none() {
-                run.wakers.idleness.notified().await;
+                run.durable.wakers.idleness.notified().await;
                 continue;
             }
             // What the handler has done before this wait must outlast a crash.
@@ -110,7 +111,7 @@ impl Job {
             let tick_ms = patience_ms.saturating_sub(idle_ms).clamp(SETTLE_MS, MAX_TICK_MS);
             tokio::select! {
                 biased;
-                () = run.wakers.idleness.notified() => {}
+                () = run.durable.wakers.idleness.notified() => {}
                 () = self.idle_tick(tick_ms) => idle_ms += tick_ms,
             }
         }
@@ -136,7 +137,7 @@ impl Job {
             None => RUNNING_BRANCH_MS,
         };
         let is_draining = self.stop_reason() == Some(CancelLevel::Draining);
-        let journal = self.run.journal.lock();
+        let journal = self.run.journal();
         let is_place_needed = is_full && !journal.has_lent_place;
         Idleness { is_claim_needed, is_place_needed, is_draining, ..journal.idleness(now, longest_pause_ms) }
             .decide()
@@ -153,7 +154,7 @@ impl Job {
         {
             return None;
         }
-        let mut journal = run.journal.lock();
+        let mut journal = run.journal();
         let has_stopped = journal.idle_mark() == mark
             && match stop {
                 Stop::HandOver => journal.stop(Outcome::Postponed(0)),
@@ -167,12 +168,12 @@ impl Job {
 
     async fn stay_without_claim(&self) {
         let run = &self.run;
-        run.wakers.release.notify_one();
+        run.durable.wakers.release.notify_one();
         let time_left = self.time_left().map_or(Duration::MAX, |left| left.saturating_sub(TIME_LIMIT_MARGIN));
         tokio::select! {
             biased;
             () = time::sleep_awake(time::awake() + time_left.min(Duration::from_millis(UNSEEN_BRANCH_MS))) => {}
-            () = run.wakers.next_run.notified() => {}
+            () = run.durable.wakers.next_run.notified() => {}
             // The task ends with the test, so nothing is lost.
             () = run.call.until(|status| status.level.is_some()), if self.is_in_test() => {}
         }

@@ -11,7 +11,7 @@ const CACHE_BYTES: usize = 64 << 20;
 
 /// The journals of suspended tasks. The oldest ones are dropped first.
 #[derive(Default)]
-pub(crate) struct JournalCache {
+pub(super) struct JournalCache {
     /// By the id of a task: the fence of its run.
     fences: BTreeMap<TaskId, u64>,
     journals: BTreeMap<u64, (Task, Snapshot)>,

@@ -23,8 +23,8 @@ const FEW_AWAITED: usize = 4;
 
 impl Runner {
     #[boxed]
-    pub(crate) async fn read_journal(&self, task: &Task) -> Result<Snapshot> {
-        let cached = self.journals.lock().take(&task.id);
+    pub(super) async fn read_journal(&self, task: &Task) -> Result<Snapshot> {
+        let cached = self.crew.durable.journals.lock().entry(self.index).or_default().take(&task.id);
         if let Some((before, snapshot)) = cached
             && let Some(snapshot) = self.catch_up(task, before.head.starts, snapshot).await?
         {
@@ -80,12 +80,12 @@ impl Runner {
 
     /// Reads the checkpoints that have got their outcomes from outside.
     #[boxed]
-    pub(crate) async fn read_news(&self, run: &Run) -> Result<()> {
+    pub(super) async fn read_news(&self, run: &Run) -> Result<()> {
         let shared = &self.pool.shared;
-        let (seen, awaited) = run.journal.lock().awaited(FEW_AWAITED);
+        let (seen, awaited) = run.journal().awaited(FEW_AWAITED);
         let (summary, found) = shared.named_checkpoints(&run.task, &awaited).await?;
         let found = awaited.into_iter().zip(found).filter_map(|(name, stored)| Some((name, stored?)));
-        if run.journal.lock().learn_news(summary.news, found.collect()) {
+        if run.journal().learn_news(summary.news, found.collect()) {
             return Ok(());
         }
         let found = match self.names_of_news(&run.task, seen + 1..=summary.news).await? {
@@ -96,7 +96,7 @@ impl Runner {
             }
             None => shared.checkpoints(&run.task).await?.1,
         };
-        run.journal.lock().learn_all_news(summary.news, found);
+        run.journal().learn_all_news(summary.news, found);
         Ok(())
     }
 }

@@ -16,9 +16,9 @@ use ponos_pool_model::pool::wire::Wire;
 use crate::pool::Pool;
 use crate::pool::options::TaskOptions;
 use crate::pool::produce::enqueue::{NewTasks, explain_refusal};
-use crate::pool::produce::task::Task;
 use crate::pool::shared::checkpoints::OLD_RELEASE;
 use crate::pool::shared::patience::Patience;
+use crate::pool::shared::task::Task;
 
 /// The name of a checkpoint also has to hold the numbers of a message and of its time-outs.
 const MAX_MAILBOX_NAME_BYTES: usize = 160;

@@ -15,8 +15,8 @@ use ponos_pool_model::pool::replay::{CallId, Next, PASS_OVER_MS};
 use smol_str::SmolStr;
 use tokio::sync::oneshot;
 
+use super::state::CallState;
 use crate::pool::worker::job::Job;
-use crate::pool::worker::run::CallState;
 
 /// A wait is counted in ticks, so that a pause of the process does not use it up.
 pub(super) const TICK_MS: u64 = 50;
@@ -64,7 +64,7 @@ impl<'a> OpenCall<'a> {
 
     /// For an end that the handler sees now, whatever else is due.
     pub(super) fn end_at_once(&self, end: Delivery) {
-        let mut journal = self.job.run.journal.lock();
+        let mut journal = self.job.run.journal();
         journal.complete(self.state.id, end, self.job.now());
         journal.deliver(self.state.id);
     }
@@ -97,20 +97,20 @@ impl Job {
     /// To be called before a call begins.
     pub(super) fn note_time(&self) {
         let running_ms = self.now().saturating_sub(self.run.task.head.at);
-        self.run.journal.lock().replay.note_time(running_ms);
+        self.run.journal().replay.note_time(running_ms);
     }
 
     /// Begins a call. Returns how it has ended in an earlier run, if it has.
     pub(super) async fn open_call(&self, name: &str) -> Result<(OpenCall<'_>, Option<Delivery>)> {
         loop {
             // Without an event loop, a handler makes its next call only when it has taken the last outcome.
-            if !self.runner.crew.rounds.borrow().has_event_loop {
-                self.run.journal.lock().replay.acknowledge(None);
+            if !self.runner.crew.durable.rounds.borrow().has_event_loop {
+                self.run.journal().replay.acknowledge(None);
             }
             self.note_time();
-            let (id, recorded) = self.run.journal.lock().begin_call(name);
+            let (id, recorded) = self.run.journal().begin_call(name);
             let call = OpenCall { job: self, state: CallState { id, began: time::now() } };
-            self.run.wakers.order.notify_one();
+            self.run.durable.wakers.order.notify_one();
             match recorded {
                 Some(Delivery { end: CallEnd::Abandoned, open_ms, .. }) => {
                     self.until_cancelled_again(name, open_ms).await?;
@@ -128,15 +128,15 @@ impl Job {
         let _work = self.work(name)?;
         let mut waited_ms = 0;
         while waited_ms < open_ms + PASS_OVER_MS {
-            let ends = self.run.journal.lock().replay.ends();
+            let ends = self.run.journal().replay.ends();
             tick().await;
             self.check_open()?;
-            let journal = self.run.journal.lock();
+            let journal = self.run.journal();
             // The winner of its race may come late in a long replay.
             let is_replaying = journal.replay.ends() != ends && !journal.replay.is_live();
             waited_ms = if is_replaying { 0 } else { waited_ms + TICK_MS };
         }
-        self.run.journal.lock().replay.log(Event::Retried(name.into()));
+        self.run.journal().replay.log(Event::Retried(name.into()));
         Ok(())
     }
 
@@ -176,7 +176,7 @@ impl Job {
 
     /// To be called before the run does something new.
     pub(super) async fn let_enqueues_catch_up(&self) {
-        if self.run.journal.lock().replay.expects_enqueue() {
+        if self.run.journal().replay.expects_enqueue() {
             let _work = self.work("");
             tokio::select! {
                 biased;
@@ -188,7 +188,7 @@ impl Job {
 
     /// Returns what tells a completed call of its turn; nothing if that is now.
     fn queue(&self, call: CallId, end: Delivery) -> Option<oneshot::Receiver<oneshot::Sender<Infallible>>> {
-        let mut journal = self.run.journal.lock();
+        let mut journal = self.run.journal();
         // Nothing follows the return of a handler, and a resident is never replayed.
         if journal.has_returned() || self.run.task.is_resident() {
             return None;
@@ -199,15 +199,15 @@ impl Job {
             return None;
         }
         let (sender, turn) = oneshot::channel();
-        self.run.turns.lock().insert(call, sender);
-        self.run.wakers.changed();
+        self.run.durable.turns.lock().insert(call, sender);
+        self.run.durable.wakers.changed();
         Some(turn)
     }
 
     fn withdraw(&self, call: CallId) {
-        self.run.journal.lock().replay.withdraw(call);
-        self.run.turns.lock().remove(&call);
-        self.run.wakers.changed();
+        self.run.journal().replay.withdraw(call);
+        self.run.durable.turns.lock().remove(&call);
+        self.run.durable.wakers.changed();
     }
 
     /// Delivers the ends that could not be delivered at once.
@@ -216,23 +216,23 @@ impl Job {
         let mut last_mark = None;
         loop {
             let (next, ends, calls) = {
-                let replay = &self.run.journal.lock().replay;
+                let replay = &self.run.journal().replay;
                 (replay.next(), replay.ends(), replay.open_calls())
             };
             if last_mark.replace((next, ends, calls)) != Some((next, ends, calls)) {
                 waited_ms = 0;
             }
             match next {
-                Next::Nothing => self.run.wakers.order.notified().await,
+                Next::Nothing => self.run.durable.wakers.order.notified().await,
                 Next::Deliver(call) => self.deliver(call).await,
                 Next::Settle => {
                     self.let_language_run().await;
-                    self.run.journal.lock().replay.settle(ends);
+                    self.run.journal().replay.settle(ends);
                 }
                 Next::WaitMs(limit_ms) if waited_ms >= limit_ms => self.pass_over(),
                 Next::WaitMs(_) => tokio::select! {
                     biased;
-                    () = self.run.wakers.order.notified() => {}
+                    () = self.run.durable.wakers.order.notified() => {}
                     // The time of a language that is too busy to run the handler does not count.
                     () = async { tick().await; self.let_language_run().await } => waited_ms += TICK_MS,
                 },
@@ -243,13 +243,13 @@ impl Job {
     async fn deliver(&self, call: CallId) {
         self.until_placed().await;
         let turn = {
-            let mut journal = self.run.journal.lock();
+            let mut journal = self.run.journal();
             // An earlier outcome may have come meanwhile, or the handler has cancelled the call.
             if journal.replay.next() != Next::Deliver(call) {
                 return;
             }
             journal.deliver(call);
-            self.run.turns.lock().remove(&call)
+            self.run.durable.turns.lock().remove(&call)
         };
         let (receipt, picked_up) = oneshot::channel();
         drop(turn.map(|turn| turn.send(receipt)));
@@ -261,7 +261,7 @@ impl Job {
     }
 
     fn pass_over(&self) {
-        let Some(name) = self.run.journal.lock().replay.pass_over() else { return };
+        let Some(name) = self.run.journal().replay.pass_over() else { return };
         const MESSAGE: &str = "a run does not make a call of an earlier run, which is passed over: \
             the code has changed, the call is inside once, or it depends on something outside of once";
         // After a deploy this is normal, but in a test the code stays the same.

@@ -10,9 +10,9 @@ use ponos_base::handler::Condition;
 use ponos_base::time;
 use ponos_pool_model::pool::task::Outcome;
 
+use super::state::WAITING_HANDLERS_BYTES;
 use crate::pool::worker::job::Job;
 use crate::pool::worker::lending::LentRoom;
-use crate::pool::worker::runner::WAITING_HANDLERS_BYTES;
 
 /// What a handler is taken to need beside its payload and its checkpoints.
 const HANDLER_BYTES: usize = 32 << 10;
@@ -24,21 +24,21 @@ impl Job {
     /// Says that its handler holds a thread or a process, and so keeps its place while it waits.
     #[doc(hidden)]
     pub fn keep_place(&self) {
-        self.run.journal.lock().keeps_place = true;
+        self.run.journal().keeps_place = true;
     }
 
     /// Returns when the handler has its place, or has to stop.
     pub(super) async fn until_placed(&self) {
         loop {
-            let placed = self.run.wakers.placed.notified();
+            let placed = self.run.durable.wakers.placed.notified();
             {
-                let mut journal = self.run.journal.lock();
+                let mut journal = self.run.journal();
                 if !journal.has_lent_place {
                     return;
                 }
                 journal.needs_place = true;
             }
-            self.run.wakers.place.notify_one();
+            self.run.durable.wakers.place.notify_one();
             tokio::select! {
                 biased;
                 () = placed => {}
@@ -53,25 +53,29 @@ impl Job {
             return pending().await;
         }
         loop {
-            while !run.journal.lock().may_lend_place() {
-                run.wakers.place.notified().await;
+            while !run.journal().may_lend_place() {
+                run.durable.wakers.place.notified().await;
             }
-            let bytes = HANDLER_BYTES + run.body.len() + run.journal.lock().bytes();
-            let _memory =
-                runner.crew.waiting_handlers.acquire_many(bytes.min(WAITING_HANDLERS_BYTES) as u32).await;
+            let bytes = HANDLER_BYTES + run.body.len() + run.journal().bytes();
+            let _memory = runner
+                .crew
+                .durable
+                .waiting_handlers
+                .acquire_many(bytes.min(WAITING_HANDLERS_BYTES) as u32)
+                .await;
             // Its wait may have ended meanwhile.
-            let Some(is_retry_pause) = run.journal.lock().lend_place() else { continue };
+            let Some(is_retry_pause) = run.journal().lend_place() else { continue };
             let room = LentRoom::new(runner.clone(), run.clone());
-            while !run.journal.lock().needs_place {
-                run.wakers.place.notified().await;
+            while !run.journal().needs_place {
+                run.durable.wakers.place.notified().await;
             }
             // A handler may hold a lock around a function, for which all the others wait. So it goes on above the limit.
             if !self.take_place_back(&room).await && !is_retry_pause {
                 run.stop(Outcome::Postponed(0));
             }
             drop(room);
-            run.journal.lock().has_lent_place = false;
-            run.wakers.placed.notify_waiters();
+            run.journal().has_lent_place = false;
+            run.durable.wakers.placed.notify_waiters();
         }
     }
 
@@ -82,7 +86,7 @@ impl Job {
                 return;
             }
             // Only the first in line is woken when a place is free.
-            let _first = self.runner.crew.line_for_places.lock().await;
+            let _first = self.runner.crew.durable.line_for_places.lock().await;
             while !room.try_reclaim() {
                 self.runner.runtime.until(Condition::MayStart).await;
             }

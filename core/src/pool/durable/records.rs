@@ -39,9 +39,9 @@ impl Work {
 
 impl Drop for Work {
     fn drop(&mut self) {
-        self.run.journal.lock().end_work(&self.name);
-        self.run.wakers.changed();
-        self.run.wakers.work.notify_waiters();
+        self.run.journal().end_work(&self.name);
+        self.run.durable.wakers.changed();
+        self.run.durable.wakers.work.notify_waiters();
     }
 }
 
@@ -57,7 +57,7 @@ impl Job {
 
     /// Counts work, unless the run is suspended.
     pub(super) fn count_work(&self, name: &str) -> Result<()> {
-        self.run.journal.lock().begin_work(name);
+        self.run.journal().begin_work(name);
         self.check_awake().inspect_err(|_| drop(Work::begun(self, name)))
     }
 
@@ -76,7 +76,7 @@ impl Job {
                 "a resident cannot be suspended: wait in a task, or for its messages",
             ));
         }
-        let mut journal = self.run.journal.lock();
+        let mut journal = self.run.journal();
         journal.enforce_limits();
         let is_new = journal.reach(name);
         drop(journal);
@@ -94,7 +94,7 @@ impl Job {
 
     /// A checkpoint as the run knows it. It is an error if another kind of call has made it.
     pub(super) fn known(&self, name: &str, kind: CheckpointKind) -> Result<Option<Stored>> {
-        let known = self.run.journal.lock().get(name).cloned();
+        let known = self.run.journal().get(name).cloned();
         match known.as_ref().map(|stored| stored.checkpoint.kind).filter(|stored| *stored != kind) {
             None => Ok(known),
             Some(stored) => {
@@ -114,7 +114,7 @@ impl Job {
 
     /// The limit that a value would exceed. A task that release 0.2.0 could run only gets a warning.
     pub(super) fn excess(&self, name: &str, size: usize) -> Option<String> {
-        let journal = self.run.journal.lock();
+        let journal = self.run.journal();
         let excess = journal.excess(name, size)?;
         if journal.has_limits() || self.runner.pool.shared.engine.replays() {
             return Some(excess);
@@ -125,7 +125,7 @@ impl Job {
     }
 
     pub(super) fn warn_of_limit(&self) {
-        let Some((name, percent)) = self.run.journal.lock().take_limit_warning() else { return };
+        let Some((name, percent)) = self.run.journal().take_limit_warning() else { return };
         tracing::warn!(
             id = ?self.id(), kind = ?self.kind(), ?name, percent,
             "a task has used most of the {MAX_CHECKPOINTS} checkpoints and {MAX_BYTES} bytes that it may have: \
@@ -135,7 +135,7 @@ impl Job {
 
     /// An error that each later run would get too. A handler that fails with it is not retried.
     pub(super) fn lasting(&self, kind: ErrorKind, name: &str, predicate: &str) -> Error {
-        self.run.journal.lock().hand_out_failure(name);
+        self.run.journal().hand_out_failure(name);
         Error::new(kind, format!("{} {predicate}", subject(name)))
     }
 
@@ -208,7 +208,7 @@ impl Job {
         new.checkpoint.order = self.run.task.head.fence;
         new.checkpoint.ended = self.now();
         let settle = move |_: &mut _, reply: Option<&Reply>| {
-            let mut journal = work.run.journal.lock();
+            let mut journal = work.run.journal();
             match reply {
                 Some(Reply::Stored(stored)) => journal.wrote(work.name.clone(), stored.clone()),
                 Some(Reply::Done(())) => journal.wrote(work.name.clone(), new),
@@ -216,7 +216,7 @@ impl Job {
             }
             // Only `first` waits for what another call of the handler writes.
             if journal.has_wait_for(&work.name) {
-                work.run.wakers.outcomes.notify_waiters();
+                work.run.durable.wakers.outcomes.notify_waiters();
             }
         };
         if self.write(command, step, settle).await? == Reply::OldRelease(()) {

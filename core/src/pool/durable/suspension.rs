@@ -2,10 +2,9 @@
 
 use std::time::Duration;
 
-use ponos_base::handler::Host;
 use ponos_base::time;
 use ponos_macros::boxed;
-use ponos_model::call::{Calls, CancelLevel, PATIENCE, Stage};
+use ponos_model::call::{Calls, CancelLevel};
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::journal::{Journal, Wait};
@@ -26,8 +25,8 @@ struct Open<'a>(&'a Run, u64);
 
 impl Drop for Open<'_> {
     fn drop(&mut self) {
-        self.0.journal.lock().close(self.1);
-        self.0.wakers.changed();
+        self.0.journal().close(self.1);
+        self.0.durable.wakers.changed();
     }
 }
 
@@ -48,24 +47,24 @@ impl Run {
 
     /// Tells the handler that its task is suspended.
     pub(super) fn stop_handler(&self) {
-        self.stopped_at.get_or_init(time::awake);
+        self.durable.stopped_at.get_or_init(time::awake);
         self.call.with(Calls::suspend);
     }
 
     /// Ends the waits of a handler that has returned. Returns whether a function of `once` still runs.
-    pub(crate) fn close_journal(&self) -> bool {
-        let mut journal = self.journal.lock();
+    pub(super) fn close_journal(&self) -> bool {
+        let mut journal = self.journal();
         journal.returned();
-        if self.wakers.start.is_completed() {
-            self.wakers.outcomes.notify_waiters();
-            self.turns.lock().clear();
+        if self.durable.is_followed.get().is_some() {
+            self.durable.wakers.outcomes.notify_waiters();
+            self.durable.turns.lock().clear();
         }
         journal.is_working() && journal.suspension().is_none()
     }
 
     /// Stops the handler if `decide` has suspended the journal. No call of the handler comes in between.
-    pub(crate) fn stop_if(&self, decide: impl FnOnce(&mut Journal) -> bool) -> bool {
-        let mut journal = self.journal.lock();
+    pub(super) fn stop_if(&self, decide: impl FnOnce(&mut Journal) -> bool) -> bool {
+        let mut journal = self.journal();
         let stops = decide(&mut journal);
         if stops {
             self.stop_handler();
@@ -78,15 +77,21 @@ impl Job {
     /// Fails with `Suspended` if this run has been suspended.
     #[doc(hidden)]
     pub fn check_awake(&self) -> Result<()> {
-        if self.run.journal.lock().suspension().is_none() {
+        if self.run.journal().suspension().is_none() {
             return Ok(());
         }
         Err(suspended())
     }
 
+    /// Fails if the run is suspended or over.
+    pub(super) fn check_run(&self) -> Result<()> {
+        self.check_awake()?;
+        if self.runner.counts(&self.run) { Ok(()) } else { Err(fenced()) }
+    }
+
     /// Fails if the handler has returned: a branch that outlives it must begin nothing.
     pub(super) fn check_unreturned(&self) -> Result<()> {
-        if !self.run.journal.lock().has_returned() {
+        if !self.run.journal().has_returned() {
             return Ok(());
         }
         Err(Error::new(ErrorKind::Suspended, "the handler has returned, and its other calls end with it"))
@@ -118,13 +123,13 @@ impl Job {
     pub(super) async fn until(&self, wait: &Wait) -> Result<()> {
         let mut open = None;
         loop {
-            let outcomes = self.run.wakers.outcomes.notified();
+            let outcomes = self.run.durable.wakers.outcomes.notified();
             // A handler without a claim has not been told of its suspension yet.
             self.check_awake().inspect_err(|_| self.run.stop_handler())?;
             self.check_open()?;
             let now = self.now();
             let due = {
-                let mut journal = self.run.journal.lock();
+                let mut journal = self.run.journal();
                 if journal.is_over(wait, now) {
                     return Ok(());
                 }
@@ -135,7 +140,7 @@ impl Job {
                 journal.due(wait)
             };
             self.start_following();
-            self.run.wakers.changed();
+            self.run.durable.wakers.changed();
             tokio::select! {
                 biased;
                 () = self.cancelled() => return self.check_open().and_then(|()| Err(fenced())),
@@ -164,20 +169,20 @@ impl Job {
     #[boxed]
     pub(super) async fn refresh(&self) -> Result<()> {
         self.insist(|| self.runner.read_news(&self.run)).await?;
-        self.run.wakers.outcomes.notify_waiters();
+        self.run.durable.wakers.outcomes.notify_waiters();
         Ok(())
     }
 
     /// Starts the task that looks after the calls of this run, at the first one that has to wait.
-    pub(crate) fn start_following(&self) {
-        self.run.wakers.start.call_once(|| self.runner.tasks.spawn(self.uncounted().follow_calls()));
+    pub(super) fn start_following(&self) {
+        self.run.durable.is_followed.get_or_init(|| self.runner.tasks.spawn(self.uncounted().follow_calls()));
     }
 
     #[boxed]
     async fn follow_calls(self) {
         let follow_news = async {
             loop {
-                self.run.wakers.news.notified().await;
+                self.run.durable.wakers.news.notified().await;
                 // After a failure the run has not seen the news, so the engine does not let its task wait.
                 drop(self.refresh().await);
             }
@@ -202,7 +207,7 @@ impl Job {
         let work = self.work(name)?;
         self.let_enqueues_catch_up().await;
         {
-            let mut journal = self.run.journal.lock();
+            let mut journal = self.run.journal();
             if journal.is_cancel_pending() && !journal.is_spared(name) {
                 return Err(Self::interruption());
             }
@@ -230,7 +235,7 @@ impl Job {
     async fn hand_over(&self) -> Result<()> {
         let stopped = async {
             loop {
-                let changed = self.run.wakers.work.notified();
+                let changed = self.run.durable.wakers.work.notified();
                 self.run.stop_if(|journal| !journal.is_working() && journal.stop(Outcome::Postponed(0)));
                 self.check_open()?;
                 changed.await;
@@ -239,6 +244,7 @@ impl Job {
         // The new step may be a part of a running function, which cannot end without it.
         let nested_from = *self
             .run
+            .durable
             .nested_steps_from
             .get_or_init(|| time::awake() + self.runner.options.grace.min(OUTLAST) / 2);
         tokio::select! {
@@ -252,11 +258,11 @@ impl Job {
 impl Runner {
     /// Gives the functions of `once` that outlast their handler the time to store their results. Otherwise a retry would run them
     /// again, and beside themselves. That happens when a parallel branch fails.
-    pub(crate) async fn until_functions_end(&self, run: &Run) {
+    pub(super) async fn until_functions_end(&self, run: &Run) {
         let ended = async {
             loop {
-                let changed = run.wakers.work.notified();
-                if !run.journal.lock().is_working() {
+                let changed = run.durable.wakers.work.notified();
+                if !run.journal().is_working() {
                     return;
                 }
                 changed.await;
@@ -266,17 +272,6 @@ impl Runner {
             biased;
             () = ended => {}
             () = time::sleep(OUTLAST) => {}
-        }
-    }
-
-    /// Gives a suspended handler of another language the time to return, so that it needs no shadow.
-    pub(crate) async fn until_unwound(&self, run: &Run) {
-        if self.runtime.host == Host::Foreign {
-            tokio::select! {
-                biased;
-                () = run.call.until(|status| status.stage == Stage::Returned) => {}
-                () = time::sleep_awake(time::awake() + PATIENCE) => {}
-            }
         }
     }
 }

@@ -13,8 +13,8 @@ use ponos_pool_model::pool::records::{self, Member, Process, State};
 use ponos_pool_model::pool::wire::Wire;
 
 use super::info::started;
-use crate::pool::produce::task::Task;
 use crate::pool::shared::Shared;
+use crate::pool::shared::task::Task;
 
 /// How an attempt has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

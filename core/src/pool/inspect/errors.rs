@@ -11,11 +11,11 @@ use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::{State, Task};
 use ponos_pool_model::pool::wire::Wire;
 
-use super::info::TaskState;
 use crate::pool::Pool;
 use crate::pool::shared::Shared;
 use crate::pool::shared::filter::TaskFilter;
 use crate::pool::shared::scan::{Order, PAGE, Scan};
+use crate::pool::shared::states::TaskState;
 
 /// The tasks of one kind and state whose errors are alike.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -12,10 +12,10 @@ use ponos_pool_model::pool::records::{self, State};
 
 use super::info::TaskInfo;
 use crate::pool::Pool;
-use crate::pool::produce::task::Task;
 use crate::pool::shared::filter::TaskFilter;
 use crate::pool::shared::patience::Patience;
 use crate::pool::shared::scan::{Order, PAGE, Scan, wrong_cursor};
+use crate::pool::shared::task::Task;
 
 /// What needs attention is first.
 pub(crate) const SEARCHED: [State; 13] =

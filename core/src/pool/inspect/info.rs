@@ -1,70 +1,24 @@
-//! What users can see of tasks: their states, and why they have ended or wait.
+//! What users can see of a task.
 
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use ponos_macros::boxed;
-use ponos_model::error::{Error, Result, excerpt};
+use ponos_model::error::{Error, Result};
 use ponos_model::map::value::Deadline;
 use ponos_pool_model::pool::NEVER;
-use ponos_pool_model::pool::checkpoint::StepFailure;
 use ponos_pool_model::pool::keys::{self, Fields, part};
-use ponos_pool_model::pool::records::{self, Cause, Head, State};
-use ponos_pool_model::pool::task::{Options, is_shadow};
-use ponos_pool_model::pool::wire::Wire;
+use ponos_pool_model::pool::records::{self, Head, State};
+use ponos_pool_model::pool::task::Options;
 
 use crate::pool::Pool;
-use crate::pool::control::repair::Repair;
-use crate::pool::produce::task::{Task, gone};
 use crate::pool::shared::Shared;
+use crate::pool::shared::failures::{error_keys, reason};
+use crate::pool::shared::states::TaskState;
+use crate::pool::shared::task::{Task, gone};
 
 /// How many predecessors are searched for a dead one.
 const SEARCHED: usize = 100;
-
-/// How many errors one call reads.
-const ERRORS: usize = 125;
-
-/// The state of a task.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum TaskState {
-    /// It waits for a worker, or for other tasks of its key.
-    Queued,
-    /// Its delay has not ended, or its handler has postponed it.
-    Delayed,
-    /// A worker runs it.
-    Running,
-    /// It failed and waits for a retry.
-    Retrying,
-    /// Its retries are used up, and tasks of its key wait until somebody resumes or cancels it.
-    Parked,
-    /// It has succeeded.
-    Done,
-    /// It was given up.
-    Dead,
-    /// It was cancelled.
-    Cancelled,
-    /// Its handler sleeps, or waits for a signal or a child task. It holds no worker.
-    Waiting,
-}
-
-impl TaskState {
-    /// Its name, the same in every language.
-    #[must_use]
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Queued => "queued",
-            Self::Delayed => "delayed",
-            Self::Running => "running",
-            Self::Retrying => "retrying",
-            Self::Parked => "parked",
-            Self::Done => "done",
-            Self::Dead => "dead",
-            Self::Cancelled => "cancelled",
-            Self::Waiting => "waiting",
-        }
-    }
-}
 
 /// Information about a task.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -112,117 +66,12 @@ pub struct TaskInfo {
     pub parent: Option<String>,
 }
 
-impl TaskState {
-    /// The stored states that it stands for.
-    pub(crate) const fn stored(self) -> &'static [State] {
-        match self {
-            Self::Queued => &[State::Ready, State::Held, State::InLine, State::Blocked],
-            Self::Delayed => &[State::Delayed],
-            Self::Running => &[State::Running, State::Open],
-            Self::Retrying => &[State::Retrying],
-            Self::Parked => &[State::Parked],
-            Self::Done => &[State::Done],
-            Self::Dead => &[State::Dead],
-            Self::Cancelled => &[State::Cancelled],
-            Self::Waiting => &[State::Waiting],
-        }
-    }
-
-    pub(crate) fn of(state: State) -> Self {
-        let others = [
-            Self::Delayed,
-            Self::Running,
-            Self::Retrying,
-            Self::Parked,
-            Self::Done,
-            Self::Dead,
-            Self::Cancelled,
-            Self::Waiting,
-        ];
-        others.into_iter().find(|each| each.stored().contains(&state)).unwrap_or(Self::Queued)
-    }
-
-    const fn waits(self) -> bool {
-        matches!(self, Self::Queued | Self::Delayed | Self::Retrying | Self::Waiting)
-    }
-}
-
-/// Why a task was given up or cancelled, if that was not by its handler's failure or a user. `error` is that of its last failure.
-pub(crate) fn reason(task: &records::Task, error: Option<&str>) -> Option<String> {
-    let reason = match task.head.cause {
-        Cause::Failed => return None,
-        Cause::Crashed => format!("{} workers died under it", task.head.crashes),
-        Cause::Expired => "its time was over".to_owned(),
-        Cause::Predecessor => {
-            "a task that it waited for was cancelled, or dropped as a dead letter".to_owned()
-        }
-    };
-    Some(error.map_or_else(|| reason.clone(), |error| format!("{reason}; its last failure was: {error}")))
-}
-
-/// Says why a task has ended without a result, or is parked. `error` is that of its last failure.
-pub(super) fn explain(task: &records::Task, error: Option<String>) -> String {
-    let (reason, said, failures) =
-        (reason(task, error.as_deref()), error.unwrap_or_default(), task.head.failures);
-    let ending = if task.head.state == State::Parked { "is parked" } else { "was given up" };
-    match (task.head.state, reason) {
-        (State::Cancelled, None) => "the task was cancelled".to_owned(),
-        (State::Cancelled, Some(why)) => format!("the task was cancelled: {why}"),
-        (_, Some(why)) => format!("the task {ending}: {why}"),
-        (_, None) if failures == 1 => format!("the task {ending}: it failed with: {said}"),
-        (_, None) => format!("the task {ending}: it failed {failures} times, the last time with: {said}"),
-    }
-}
-
 /// When a task was last started. A fence is a time, unless it comes from format 2.
 pub(super) fn started(head: &Head) -> Option<Deadline> {
     Deadline::new(head.fence / 1_000).filter(|_| head.starts > 0 && head.fence >= head.order)
 }
 
-fn error_keys(task: &records::Task) -> [keys::Key; 2] {
-    [part::ERROR, part::STEP_FAILURE].map(|name| keys::parts(task).then(name))
-}
-
 impl Shared {
-    /// The error of a task's last failure.
-    pub(crate) async fn last_error(&self, task: &records::Task) -> Result<Option<String>> {
-        let error = self.get(&[keys::parts(task).then(part::ERROR)]).await?.pop().flatten();
-        Ok(error.map(|error| String::from_utf8_lossy(&error).into_owned()))
-    }
-
-    /// The error that matters now. `next` gives the values of its [`error_keys`].
-    fn current_error(&self, task: &records::Task, mut next: impl FnMut() -> Option<Bytes>) -> Option<String> {
-        let own = next();
-        let of_step = next().and_then(|stored| self.step_failure(task, stored));
-        let error = of_step.map(|failure| failure.error).or(own)?;
-        Some(String::from_utf8_lossy(&error).into_owned())
-    }
-
-    /// Decodes the failure of a step, unless it is old or the task has failed itself.
-    pub(super) fn step_failure(&self, task: &records::Task, stored: Bytes) -> Option<StepFailure> {
-        let goes_on =
-            !task.head.state.has_ended() && !matches!(task.head.state, State::Retrying | State::Parked);
-        StepFailure::decode(stored).filter(|failure| goes_on && failure.is_current(self.engine.now()))
-    }
-
-    /// The errors of several tasks, with the reasons for which they were given up. It is empty for a task that has neither.
-    pub(crate) async fn errors(&self, tasks: &[records::Task]) -> Result<Vec<String>> {
-        let mut errors = Vec::with_capacity(tasks.len());
-        for tasks in tasks.chunks(ERRORS) {
-            let keys: Vec<_> = tasks.iter().flat_map(error_keys).collect();
-            let mut parts = self.get(&keys).await?.into_iter();
-            for task in tasks {
-                let error = self.current_error(task, || parts.next().flatten());
-                errors.push(reason(task, error.as_deref()).or(error).unwrap_or_default());
-            }
-        }
-        Ok(errors)
-    }
-
-    pub(crate) async fn explain(&self, task: &records::Task) -> Result<String> {
-        Ok(explain(task, self.last_error(task).await?.as_deref().map(excerpt)))
-    }
-
     /// Names a predecessor that was given up, direct or not, which keeps a task waiting.
     #[boxed]
     async fn dead_predecessor(&self, task: &records::Task) -> Result<Option<String>> {
@@ -296,22 +145,6 @@ impl Shared {
         }
         Ok(infos)
     }
-
-    /// The first tasks in a state.
-    async fn first_tasks(&self, state: TaskState, most: usize) -> Result<Vec<records::Task>> {
-        let mut found = Vec::new();
-        for state in state.stored() {
-            let visit = self.each_task_up_to(*state, most - found.len(), |task| {
-                found.extend((!is_shadow(&task.id)).then_some(task));
-                found.len() < most
-            });
-            visit.await?;
-        }
-        if (1..most).contains(&found.len()) {
-            self.check_reached(1).await?;
-        }
-        Ok(found)
-    }
 }
 
 impl Task {
@@ -351,26 +184,5 @@ impl Pool {
             self.with_infos(self.shared.first_tasks(state, most).await?).await
         };
         found.await.map_err(|error: Error| error.at("pool.tasks", self.name()))
-    }
-
-    /// [Resumes](Task::resume) the tasks that are dead, parked or retrying, at most `most`, and returns how many.
-    ///
-    /// *Errors*: `Invalid` for another state; `Closed`, `Timeout`, `Unavailable`. *Consistency*: not atomic; a task
-    /// is skipped if it has changed meanwhile, or if its unique name is taken. *Cost*: that of [`Pool::tasks`], and one
-    /// round trip for each.
-    #[boxed]
-    pub async fn resume_all(&self, state: TaskState, most: usize) -> Result<usize> {
-        let resumed = async {
-            if let Some(whole) = self.parts() {
-                return whole.resume_all(state, most).await;
-            }
-            if !matches!(state, TaskState::Dead | TaskState::Parked | TaskState::Retrying) {
-                let state = state.as_str();
-                return Err(Error::invalid(format!("state={state} must be dead, parked or retrying")));
-            }
-            let _pass = self.shared.enter()?;
-            Repair::new(&self.shared).resume_many(self.shared.first_tasks(state, most).await?).await
-        };
-        resumed.await.map_err(|error| error.at("pool.resume_all", self.name()))
     }
 }

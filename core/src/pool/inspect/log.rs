@@ -6,7 +6,7 @@ use ponos_model::map::value::Deadline;
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::log;
 
-use crate::pool::produce::task::Task;
+use crate::pool::shared::task::Task;
 
 /// The lines that the handlers of a task have written.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -10,10 +10,10 @@ use ponos_model::error::Result;
 use ponos_pool_model::pool::task::DEFAULT_GROUP;
 
 use super::blocked::BlockedTasks;
-use super::info::TaskState;
 use super::overview::KindInfo;
 use crate::pool::Pool;
 use crate::pool::produce::schedule::ScheduleInfo;
+use crate::pool::shared::states::TaskState;
 use crate::pool::whose::Whose;
 
 /// Beyond the bound on names, a kind gets series when a task has waited or run for this long.

@@ -17,10 +17,10 @@ use smol_str::SmolStr;
 use super::find::SEARCHED;
 use crate::pool::Pool;
 use crate::pool::options::check_name;
-use crate::pool::produce::task::Task;
 use crate::pool::shared::Shared;
 use crate::pool::shared::filter::TaskFilter;
 use crate::pool::shared::scan::{Order, Scan};
+use crate::pool::shared::task::Task;
 
 /// How far a chain of predecessors is followed.
 const CHAIN: usize = 100;
@@ -124,7 +124,7 @@ impl Shared {
             failure: if head.state == State::Retrying {
                 error.unwrap_or_default()
             } else {
-                super::info::explain(task, error)
+                crate::pool::shared::failures::explain(task, error)
             },
             messages: self.unprocessed(task).await?,
             ..self.surroundings().await?

@@ -18,9 +18,9 @@ use super::{Parts, SLOW_PART, Whole};
 use crate::pool::options::check_name;
 use crate::pool::produce::enqueue::explain_refusal;
 use crate::pool::produce::schedule;
-use crate::pool::produce::task::gone;
 use crate::pool::shared::location::{Location, first_found};
 use crate::pool::shared::reads::of_several_tenants;
+use crate::pool::shared::task::gone;
 use crate::pool::{NewTasks, Pool, Shared, TaskOptions};
 
 const FOLLOWER_AND_PREDECESSORS: &str = "a task and those that it comes after";

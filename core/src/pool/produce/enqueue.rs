@@ -16,9 +16,9 @@ use ponos_pool_model::pool::task::{self, Template};
 use ponos_pool_model::pool::{NEVER, TaskId};
 use tracing::Instrument;
 
-use super::task::Task;
 use crate::pool::Pool;
 use crate::pool::options::{TaskOptions, check_name};
+use crate::pool::shared::task::Task;
 
 /// Tasks that are about to be added: see [`Pool::before_enqueue`].
 #[derive(Clone, Debug)]

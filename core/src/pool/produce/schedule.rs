@@ -18,14 +18,14 @@ use ponos_pool_model::pool::task::Options;
 use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{FORMAT, keys};
 
-use super::task::Task;
 use super::zones;
 use crate::pool::Pool;
-use crate::pool::inspect::info::TaskState;
 use crate::pool::options::{TaskOptions, check_name};
 use crate::pool::shared::Shared;
 use crate::pool::shared::after;
 use crate::pool::shared::reads::PAGE;
+use crate::pool::shared::states::TaskState;
+use crate::pool::shared::task::Task;
 
 /// When a schedule creates a task.
 #[derive(Clone, Debug, PartialEq, Eq)]

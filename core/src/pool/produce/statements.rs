@@ -5,9 +5,9 @@ use ponos_engine::Statement;
 use ponos_model::error::Result;
 use ponos_store::machine::requests::Request;
 
-use super::task::Task;
 use crate::pool::Pool;
 use crate::pool::options::{TaskOptions, check_name};
+use crate::pool::shared::task::Task;
 
 impl Pool {
     /// Returns the statement that enqueues a task in a Postgres transaction of your own. The task exists when that commits, and not

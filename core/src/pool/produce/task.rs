@@ -1,27 +1,24 @@
-//! A task, for the programs that wait for it.
+//! Waiting for a task: its start, progress and result. Also the end of one that its handler has left open.
 
 use std::time::Duration;
 
 use bytes::Bytes;
-use ponos_base::rt::Pass;
 use ponos_base::time;
 use ponos_engine::pool::Topic;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_pool_model::pool::TaskId;
-use ponos_pool_model::pool::archive::Archived;
-use ponos_pool_model::pool::command::{Command, Reply};
+use ponos_pool_model::pool::command::Command;
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::{self, State};
-use ponos_pool_model::pool::task::{self, Options, Outcome, is_id};
-use ponos_pool_model::pool::wire::Wire;
+use ponos_pool_model::pool::task::Outcome;
 
 use crate::handle::Handle;
 use crate::pool::Pool;
 use crate::pool::options::TaskOptions;
 use crate::pool::shared::Shared;
-use crate::pool::shared::location::Location;
 use crate::pool::shared::patience::Patience;
+use crate::pool::shared::task::Task;
 
 /// How long a caller waits for a notice, at least, before it looks by itself.
 const LOOK: Duration = Duration::from_secs(1);
@@ -29,52 +26,7 @@ const LOOK: Duration = Duration::from_secs(1);
 /// How long it waits for a handler that has not returned yet, before it looks again.
 const EARLY: Duration = Duration::from_millis(10);
 
-/// A task of a pool.
-#[derive(Clone, Debug)]
-pub struct Task {
-    pub(crate) shared: Location,
-    pub(crate) id: TaskId,
-    pub(crate) is_new: bool,
-}
-
-impl Task {
-    /// Whether the call that has returned this handle has added the task. It is false if a task with that [id](crate::pool::TaskOptions::id)
-    /// was there, or has got the payload by debouncing. If two calls race and one loses its connection, both may say true.
-    #[must_use]
-    pub const fn is_new(&self) -> bool {
-        self.is_new
-    }
-}
-
-pub(crate) fn gone() -> Error {
-    Error::not_found(
-        "there is no such task: it has ended and is not kept any more (see keep_done_for and keep_done of the workers), \
-         it was never added, its transaction has not committed, or it was lost in a failover or a restart of the server",
-    )
-}
-
 impl Pool {
-    /// Returns a task by its id, as [`Task::id`] returns it, in any process.
-    ///
-    /// *Errors*: `Invalid` for a bad id. *Cost*: none; it does not check whether the task exists.
-    pub fn task(&self, id: &str) -> Result<Task> {
-        if !is_id(id) {
-            let message = format!(
-                "{} is no id of a task of this pool: use the one that `enqueue` has returned; if you gave it this id, that is {}",
-                quoted(id),
-                quoted(&task::id(&self.tenant, id))
-            );
-            return Err(Error::invalid(message).at("pool.task", self.name()));
-        }
-        Ok(self.handle(id.into()))
-    }
-
-    pub(crate) fn handle(&self, id: TaskId) -> Task {
-        let shared =
-            self.parts().map_or_else(|| Location::known(self.shared.clone()), |whole| whole.location(&id));
-        Task { shared, id, is_new: false }
-    }
-
     /// Ends a task whose handler has returned [`Done::Later`](crate::pool::Done::Later), with a result or an error.
     /// Any process can do this, once. If the handler has not returned yet, this waits for it.
     ///
@@ -97,23 +49,6 @@ impl Pool {
 }
 
 impl Task {
-    /// Its id, which is valid in all processes: see [`Pool::task`].
-    #[must_use]
-    pub fn id(&self) -> String {
-        self.id.to_string()
-    }
-
-    /// Lets a call in, and finds the part of the task.
-    pub(crate) async fn enter(&self) -> Result<Pass> {
-        let pass = self.shared.enter()?;
-        self.shared.find(&self.id).await?;
-        Ok(pass)
-    }
-
-    pub(crate) fn at(&self, operation: &'static str) -> impl FnOnce(Error) -> Error + '_ {
-        move |error| error.at(operation, &self.shared.id.name)
-    }
-
     /// Waits until its handler has [reported](crate::pool::Job::progress) a progress other than `seen`, and returns it; `None` if
     /// the task has ended without one.
     ///
@@ -166,24 +101,6 @@ impl Task {
             Ok(self.input().await?.1.headers.into_iter().map(|(name, value)| (name, value.into())).collect())
         };
         headers.await.map_err(self.at("task.headers"))
-    }
-
-    /// The task with its options and its payload.
-    #[boxed]
-    pub(crate) async fn input(&self) -> Result<(records::Task, Options, Bytes)> {
-        let (task, mut body) = self.shared.or_gone(self.shared.task_with_body(&self.id).await?).await?;
-        if task.head.state == State::Done {
-            let archived = self.shared.get(&[keys::archived(task.head.at)]).await?.pop().flatten();
-            let missing = || {
-                Error::not_found(
-                    "the task is done, and only its result is kept: see keep_record_bytes of the workers",
-                )
-            };
-            body = archived.and_then(Archived::decode).ok_or_else(missing)?.body;
-        }
-        let (options, payload) =
-            task.input(&body).ok_or_else(|| crate::pool::shared::reads::unreadable(&self.id))?;
-        Ok((task, options, payload))
     }
 
     /// Ends the run that was left open at this start.
@@ -264,95 +181,6 @@ impl Task {
             }
         }
     }
-
-    /// Cancels the task. If it waits, it does not start. If it runs, its handler is
-    /// [notified](crate::pool::Job::cancelled), and it is not retried. One that [compensates](crate::pool::KindOptions::compensates) ends when it has done so.
-    /// A task whose stored record is unreadable is deleted.
-    ///
-    /// *Errors*: `NotFound` if it ended long ago; `Closed`, `Timeout`, `Unavailable`. *Consistency*:
-    /// idempotent. *Cost*: one round trip; three if it runs. If the last worker of the pool has died with it, this waits for a
-    /// lease to be sure of that.
-    #[boxed]
-    pub async fn cancel(&self) -> Result<()> {
-        let cancelled = async {
-            let _pass = self.enter().await?;
-            let reply = self.shared.apply(Command::Cancel(self.id.clone())).await?;
-            if matches!(reply, Reply::Existing(_)) {
-                self.end_if_orphaned().await.map_err(|error| error.with_maybe_applied(true))?;
-            }
-            Ok(())
-        };
-        cancelled.await.map_err(self.at("task.cancel"))
-    }
-
-    /// Ends a cancelled task whose worker has died, if no other worker is there to do so.
-    async fn end_if_orphaned(&self) -> Result<()> {
-        let running = self.shared.task(&self.id).await?.filter(|task| task.head.state == State::Running);
-        let Some(task) = running.filter(|task| task.head.cancelled) else { return Ok(()) };
-        if self.shared.evict_if_last(task.head.worker).await? {
-            // Its id may have another task by now.
-            let is_same =
-                self.shared.task(&self.id).await?.is_some_and(|now| now.head.order == task.head.order);
-            if is_same {
-                self.shared.apply(Command::Cancel(self.id.clone())).await?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Ends its delay, or the pause before its retry. It still waits for its key, the limits and a worker. A task that is
-    /// [waiting](crate::pool::TaskState::Waiting) runs, and waits again if its code still has that wait.
-    ///
-    /// *Errors*: `Conflict` if it is not delayed, retrying or waiting; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
-    #[boxed]
-    pub async fn run_now(&self) -> Result<()> {
-        let promoted = async {
-            let _pass = self.enter().await?;
-            let reply = self.shared.apply(Command::RunNow(self.id.clone())).await;
-            reply.map(drop).map_err(conflict("the task is neither delayed nor retrying: ask why it waits"))
-        };
-        promoted.await.map_err(self.at("task.run_now"))
-    }
-
-    /// Deletes the task with its payload, result and attempts. If it waits, it is cancelled first; so are tasks that wait for it.
-    /// Its id is free again. One that runs has to be cancelled first; until its handler returns, that still counts for its key and limits.
-    ///
-    /// *Errors*: `Conflict` if it runs and is not cancelled; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Cost*: two round trips.
-    #[boxed]
-    pub async fn delete(&self) -> Result<()> {
-        let deleted = async {
-            let _pass = self.enter().await?;
-            self.delete_in(self.shared.or_gone(self.shared.task(&self.id).await?).await?.head.state).await
-        };
-        deleted.await.map_err(self.at("task.delete"))
-    }
-
-    /// Deletes it unless it has left this state: a dead letter that was resumed meanwhile is wanted again.
-    #[boxed]
-    pub(crate) async fn delete_in(&self, mut state: State) -> Result<()> {
-        let _pass = self.enter().await?;
-        loop {
-            match self.shared.apply(Command::Delete((self.id.clone(), state))).await {
-                Ok(Reply::Existing(_)) if state.has_ended() => {}
-                Ok(Reply::Existing(_)) => state = State::Cancelled,
-                // The reply to the first attempt was lost.
-                Err(error) if error.kind() == ErrorKind::NotFound && error.maybe_applied() => return Ok(()),
-                reply => {
-                    return reply
-                        .map(drop)
-                        .map_err(conflict("the task runs, or has just changed: cancel it first"));
-                }
-            }
-        }
-    }
-}
-
-/// Gives a conflict its message.
-fn conflict(message: &'static str) -> impl FnOnce(Error) -> Error {
-    move |error| match error.kind() {
-        ErrorKind::Conflict => Error::conflict(message).with_maybe_applied(error.maybe_applied()),
-        _ => error,
-    }
 }
 
 fn not_open() -> Error {
@@ -360,18 +188,6 @@ fn not_open() -> Error {
 }
 
 impl Handle<Shared> {
-    /// What was read of a task, or the likeliest reason why it is missing.
-    pub(crate) async fn or_gone<T>(&self, found: Option<T>) -> Result<T> {
-        match found {
-            Some(found) => Ok(found),
-            None if self.read(|| self.link.has_lost_writes()).await? => Err(Error::not_found(
-                "there is no such task, and the server has lost writes of this client (a failover or a restart, or the pool was \
-                 deleted): enqueue it again, unless it has run",
-            )),
-            None => Err(gone()),
-        }
-    }
-
     /// Calls `look` now and whenever a task changes, until it finds something. A notice may be lost, so it is also called after an
     /// eighth of the time that the caller has waited.
     async fn wait<T, F: Future<Output = Result<Option<T>>>>(

@@ -16,7 +16,7 @@ impl Runner {
     /// The call is not interrupted. So the resident keeps its claim while its handler cleans up, and its next
     /// run does not overlap with that.
     #[boxed]
-    pub(crate) async fn cancel_on_stop(&self, run: &Run) -> Infallible {
+    pub(super) async fn cancel_on_stop(&self, run: &Run) -> Infallible {
         if self.handlers.cancels_on_stop(&run.task.spec.kind) {
             run.until(|control| departure(control).is_some()).await;
             // Decided first: a cancelled handler may return or fail, and means nothing by either.
@@ -33,8 +33,8 @@ impl Runner {
     }
 
     /// What it means that a handler has returned with `done`.
-    pub(crate) fn outcome_of_return(&self, run: &Run, done: Outcome) -> Outcome {
-        let is_draining = run.task.is_resident() && run.call.status().level == Some(CancelLevel::Draining);
+    pub(super) fn outcome_of_return(&self, run: &Run, done: Outcome) -> Outcome {
+        let is_draining = run.call.status().level == Some(CancelLevel::Draining);
         if !is_draining {
             return done;
         }
@@ -62,7 +62,7 @@ fn departure(control: &Control) -> Option<Outcome> {
 }
 
 /// Warns of a resident that has used up its grace, probably because it waits for its cancellation.
-pub(crate) fn warn_of_late_stop(run: &Run) {
+pub(super) fn warn_of_late_stop(run: &Run) {
     let control = run.control.borrow();
     if !control.mail.has_reader && control.outcome.is_none() && departure(&control).is_some() {
         tracing::warn!(

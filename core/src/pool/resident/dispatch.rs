@@ -12,7 +12,7 @@ use ponos_pool_model::pool::{TaskId, keys};
 
 use crate::pool::Pool;
 use crate::pool::options::{TaskOptions, check_name};
-use crate::pool::produce::task::Task;
+use crate::pool::shared::task::Task;
 
 /// Whether a resident can have this key.
 pub(super) fn check_key(key: &str) -> Result<()> {

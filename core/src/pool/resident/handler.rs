@@ -1,11 +1,14 @@
 //! What the handler of a resident gets: its turns.
 
+use std::fmt::Display;
+
 use bytes::Bytes;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::command::{Accept, Command, Reply};
 use ponos_pool_model::pool::task::{Message, Outcome};
 
 use crate::pool::produce::requests::answer;
+use crate::pool::worker::Handlers;
 use crate::pool::worker::job::Job;
 use crate::pool::worker::run::Control;
 use crate::step::StepBuilder;
@@ -100,7 +103,7 @@ impl Turn {
 }
 
 impl Resident {
-    pub(crate) fn new(job: Job) -> Self {
+    pub(super) fn new(job: Job) -> Self {
         let (first, kept) = {
             let control = job.run.control.borrow();
             (control.mail.turns, control.mail.kept.clone())
@@ -170,7 +173,10 @@ impl Resident {
         if number < run.control.borrow().mail.turns {
             return if step.is_some() { Err(Error::conflict("the turn has ended already")) } else { Ok(()) };
         }
-        self.job.crash_before_turn(messages.len())?;
+        if !messages.is_empty() {
+            let accepted = run.control.borrow().mail.accepted();
+            self.job.crash_before_turn(accepted + messages.len() as u64)?;
+        }
         run.control.send_modify(|control| control.mail.is_accepting = true);
         let (count, bytes) = (messages.len(), messages.iter().map(|(_, size)| *size as u64).sum::<u64>());
         let accept = Accept {
@@ -201,5 +207,20 @@ impl Resident {
         self.job.write(Command::Accept(accept), step, settle).await?;
         self.kept = kept.or_else(|| self.kept.take());
         Ok(())
+    }
+}
+
+impl Handlers {
+    /// Adds a handler for residents of a kind. Each call takes [turns](Resident::turn) until there are none.
+    /// If it returns before that, the resident has ended; after an error or a panic the handler is called
+    /// again.
+    #[must_use]
+    pub fn resident<H, F, E>(self, kind: &str, handler: H) -> Self
+    where
+        H: Fn(Resident) -> F + Send + Sync + 'static,
+        F: Future<Output = Result<(), E>> + Send + 'static,
+        E: Display + 'static,
+    {
+        self.on(kind, move |job| handler(Resident::new(job)))
     }
 }

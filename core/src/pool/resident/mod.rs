@@ -4,6 +4,7 @@
 pub(super) mod departure;
 mod dispatch;
 pub(super) mod handler;
+mod hooks;
 mod inbox;
 pub(super) mod mailbox;
 pub(super) mod readiness;

@@ -2,17 +2,19 @@
 
 use std::time::Duration;
 
+use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, excerpt};
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::{self, Inbox, State};
 use ponos_pool_model::pool::wire::Wire;
 
-use crate::pool::produce::task::Task;
 use crate::pool::shared::patience::Patience;
+use crate::pool::shared::task::Task;
+use crate::pool::worker::job::Job;
 
 /// Refuses a task that is no resident.
-pub(crate) fn check_resident(task: &records::Task) -> Result<()> {
+pub(super) fn check_resident(task: &records::Task) -> Result<()> {
     if task.is_resident() {
         return Ok(());
     }
@@ -89,4 +91,20 @@ fn not_ready(task: &records::Task) -> Error {
         0 => "the resident is stored, but no worker has started it yet",
         _ => "the resident has started, but has neither waited for a message nor reported that it is ready",
     })
+}
+
+impl Job {
+    /// Reports that a resident has started well, which [`Task::wait_ready`] waits for. One that takes
+    /// [turns](crate::pool::Resident::turn) need not call this.
+    ///
+    /// *Errors*: `Invalid` for a task that is no resident; `Fenced` if another worker owns it now: stop.
+    /// *Cost*: one round trip, shared with others.
+    #[boxed]
+    pub async fn report_ready(&self) -> Result<()> {
+        let reported = async {
+            check_resident(&self.run.task)?;
+            self.write_part(part::READY, Bytes::from_static(b"1")).await
+        };
+        reported.await.map_err(|error| error.at("job.report_ready", self.kind()))
+    }
 }

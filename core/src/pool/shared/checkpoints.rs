@@ -1,77 +1,22 @@
-//! The checkpoints of a task from outside: reading them, and sending a signal.
+//! Reads of the stored checkpoints and events of a task.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
 
-use bytes::Bytes;
 use ponos_macros::boxed;
-use ponos_model::error::{Error, ErrorKind, Result, quoted};
-use ponos_model::map::value::Deadline;
-use ponos_pool_model::pool::checkpoint::{
-    CANCEL_SIGNAL, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Stored, Summary,
-};
-use ponos_pool_model::pool::command::{Command, Reply, Signal};
+use ponos_model::error::{Error, Result};
+use ponos_pool_model::pool::checkpoint::{Stored, Summary};
 use ponos_pool_model::pool::journal::Snapshot;
 use ponos_pool_model::pool::keys::{self, Fields, Key, part};
-use ponos_pool_model::pool::mailbox::{Envelope, mailbox_of};
 use ponos_pool_model::pool::replay::events::Event;
 use ponos_pool_model::pool::wire::Wire;
-use ponos_pool_model::pool::{FORMAT, NEVER, records};
+use ponos_pool_model::pool::{FORMAT, records};
 use smol_str::SmolStr;
 
 use super::Shared;
-use crate::pool::options::check_name;
-use crate::pool::produce::task::Task;
 
 /// Why a task cannot wait, or get a signal.
 pub(crate) const OLD_RELEASE: &str = "release 0.2.0 has a worker in the pool, or has written to it within the last minute: upgrade all programs that use it";
-
-/// A checkpoint of a task.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct CheckpointInfo {
-    /// Its name.
-    pub name: String,
-    /// What makes its value.
-    pub kind: CheckpointKind,
-    /// Whether it has its outcome, and which.
-    pub state: CheckpointState,
-    /// When it was first stored.
-    pub began: Option<Deadline>,
-    /// When it got its outcome.
-    pub ended: Option<Deadline>,
-    /// While it is pending: the end of its sleep, its time-out, or its next try.
-    pub due: Option<Deadline>,
-    /// How often its function or its child has failed.
-    pub failures: usize,
-    /// The id of its child task.
-    pub child: Option<String>,
-    /// The error of its last failure.
-    pub error: Option<String>,
-    /// Its value as it is stored; empty unless it is done.
-    pub value: Bytes,
-}
-
-impl CheckpointInfo {
-    fn new(name: SmolStr, Stored { checkpoint, value }: Stored, now: u64) -> Self {
-        let ended = checkpoint.ended_by(now);
-        let has_slept = checkpoint.is_pending() && ended.is_some();
-        let text = |bytes: &[u8]| (!bytes.is_empty()).then(|| String::from_utf8_lossy(bytes).into_owned());
-        let value = if mailbox_of(&name).is_some() { Envelope::open(value).message.payload } else { value };
-        Self {
-            name: name.into(),
-            kind: checkpoint.kind,
-            state: if has_slept { CheckpointState::Done } else { checkpoint.state },
-            began: Deadline::new(checkpoint.began),
-            ended: ended.and_then(Deadline::new),
-            due: Deadline::new(checkpoint.due).filter(|due| ended.is_none() && due.get() < NEVER),
-            failures: checkpoint.failures as usize,
-            child: text(checkpoint.child.as_bytes()),
-            error: text(&checkpoint.error),
-            value,
-        }
-    }
-}
 
 /// As the summary counts them.
 pub(crate) fn count_of(checkpoints: &BTreeMap<SmolStr, Stored>) -> usize {
@@ -170,81 +115,5 @@ impl Shared {
             return Ok(true);
         }
         Ok(self.living_workers().await?.iter().all(|worker| worker.member.retention.is_some()))
-    }
-}
-
-impl Task {
-    /// Sends the signal that its handler [waits](crate::pool::Job::wait) for, now or later. A name takes one signal.
-    ///
-    /// *Errors*: `Conflict` if the task has ended, has this signal already, or has stopped waiting for it; `Limited` above the limits
-    /// of checkpoints; `Invalid` above `max_value`; `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Consistency*: when this returns,
-    /// the signal is stored with the task. *Cost*: one round trip.
-    pub async fn signal(&self, name: &str, value: impl Into<Bytes>) -> Result<()> {
-        self.send(name, value.into()).await.map_err(self.at("task.signal"))
-    }
-
-    #[boxed]
-    async fn send(&self, name: &str, value: Bytes) -> Result<()> {
-        let _pass = self.enter().await?;
-        let shared = &self.shared;
-        check_name("the name", name)?;
-        if name == CANCEL_SIGNAL {
-            return Err(Error::invalid(format!(
-                "the signal {CANCEL_SIGNAL:?} is reserved: cancel the task instead"
-            )));
-        }
-        shared.check_size("the signal", &value)?;
-        if !shared.may_upgrade().await? {
-            return Err(Error::conflict(OLD_RELEASE));
-        }
-        let signal = Signal { token: shared.new_token(), id: self.id.clone(), name: name.into(), value };
-        let name = quoted(name);
-        let refusal = match shared.apply(Command::Signal(signal)).await {
-            Ok(Reply::OldRelease(())) => OLD_RELEASE.to_owned(),
-            Ok(Reply::Stored(Stored { checkpoint, .. })) => match (checkpoint.kind, checkpoint.state) {
-                (CheckpointKind::Signal, CheckpointState::Done) => {
-                    format!("the task has the signal {name} already")
-                }
-                (CheckpointKind::Signal, _) => {
-                    format!("the task has stopped waiting for {name}: its time was over")
-                }
-                (kind, _) => format!("the checkpoint {name} is no signal: it was made by {}", kind.as_str()),
-            },
-            Ok(_) => return Ok(()),
-            Err(error) if error.kind() == ErrorKind::Conflict => {
-                "the task has ended, or is a resident".to_owned()
-            }
-            Err(error) if error.kind() == ErrorKind::Limited => {
-                let limits = format!("{MAX_CHECKPOINTS} checkpoints and {MAX_BYTES} bytes");
-                return Err(Error::new(
-                    ErrorKind::Limited,
-                    format!("the signal {name} is refused: a task may have {limits}"),
-                ));
-            }
-            Err(error) => return Err(error),
-        };
-        Err(Error::conflict(refusal))
-    }
-
-    /// Returns its checkpoints, oldest first. A task that is done or cancelled has them while its
-    /// [record](crate::pool::WorkOptions::keep_record_bytes) is kept.
-    ///
-    /// *Errors*: as [`Task::info`]. *Cost*: three round trips, and one more for every 125 checkpoints.
-    #[boxed]
-    pub async fn checkpoints(&self) -> Result<Vec<CheckpointInfo>> {
-        let listed = async {
-            let _pass = self.enter().await?;
-            let shared = &self.shared;
-            let task = shared.or_gone(shared.task(&self.id).await?).await?;
-            let (summary, mut all) = shared.checkpoints(&task).await?;
-            // They are being deleted, a page at a time.
-            if matches!(task.head.state, records::State::Done | records::State::Cancelled) && !summary.keeps {
-                all.clear();
-            }
-            // A sleep that the end of its task has cut short is not over.
-            let now = if task.head.state.has_ended() { task.head.at / 1_000 } else { shared.engine.now() };
-            Ok(all.into_iter().map(|(name, stored)| CheckpointInfo::new(name, stored, now)).collect())
-        };
-        listed.await.map_err(self.at("task.checkpoints"))
     }
 }

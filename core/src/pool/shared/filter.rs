@@ -8,8 +8,9 @@ use ponos_pool_model::pool::records::{State, Task};
 use ponos_pool_model::pool::task::{Options, is_shadow};
 
 use super::Shared;
+use super::failures::reason;
 use super::role::Role;
-use crate::pool::inspect::info::{TaskState, reason};
+use super::states::TaskState;
 
 /// How many payloads one call reads, and about how many bytes.
 const VALUES: usize = 125;

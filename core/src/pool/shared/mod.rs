@@ -1,8 +1,11 @@
 //! What all handles of one pool in one client share, and how they send commands.
 
 pub(super) mod checkpoints;
+pub(super) mod failures;
 pub(super) mod filter;
+mod limits;
 pub(super) mod location;
+pub(super) mod members;
 pub(super) mod meters;
 pub(super) mod parents;
 pub(super) mod patience;
@@ -10,6 +13,8 @@ pub(super) mod reads;
 pub(super) mod role;
 pub(super) mod scan;
 pub(super) mod spreader;
+pub(super) mod states;
+pub(super) mod task;
 pub(super) mod waiters;
 
 use std::sync::atomic::AtomicBool;

@@ -46,7 +46,7 @@ results!(Bytes, Vec<u8>, String, &'static str);
 
 impl Done {
     /// `body` is that of its task.
-    pub(super) fn outcome(self, body: &Bytes) -> Outcome {
+    pub(crate) fn outcome(self, body: &Bytes) -> Outcome {
         match self {
             Self::Again(payload) => {
                 let options = Options::of_body(body).unwrap_or_default().0;

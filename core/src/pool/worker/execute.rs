@@ -11,28 +11,21 @@ use ponos_base::handler::{Admission, Host, Permit, first_line};
 use ponos_base::rt::span;
 use ponos_base::time;
 use ponos_base::time::settable::Busy;
-use ponos_macros::boxed;
-use ponos_model::call::{CancelLevel, Interrupt, Stage, Terms};
+use ponos_model::call::{CancelLevel, Interrupt, PATIENCE, Stage, Terms};
 use ponos_model::error::{ErrorKind, Result};
-use ponos_pool_model::pool::checkpoint::Restart;
 use ponos_pool_model::pool::command::{Claim, Claimed, End};
-use ponos_pool_model::pool::idleness::Branches;
-use ponos_pool_model::pool::journal::Journal;
-use ponos_pool_model::pool::keys::part;
 use ponos_pool_model::pool::machine::resident_pause;
-use ponos_pool_model::pool::mailbox::renumber;
 use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::task::{Options, Outcome, shadow};
 use tracing::Instrument;
 
 use super::done::Done;
+use super::hooks::{Change, Conclusion, DurableHooks, ResidentHooks};
 use super::job::Job;
 use super::run::{Run, SharedRun};
 use super::runner::{Runner, State};
 use super::scheduler::LARGE_BODY_BYTES;
 use super::upkeep::observations::verdict;
-use crate::pool::durable::branches;
-use crate::pool::resident::departure::warn_of_late_stop;
 use crate::pool::shared::reads::unreadable;
 
 /// How much the timers of two languages may differ.
@@ -80,7 +73,7 @@ impl Runner {
         }
         // The handler of an earlier run may have stayed in memory without its claim.
         for (_, earlier) in state.runs.range((task.id.clone(), 0)..(task.id.clone(), task.head.fence)) {
-            earlier.wakers.next_run.notify_one();
+            earlier.announce(Change::NextClaim);
         }
         let options = options.or(&self.handlers.defaults_of(&task.spec.kind));
         let time_limit = options.time_limit.map(Duration::from_millis);
@@ -111,7 +104,7 @@ impl Runner {
             tokio::select! {
                 biased;
                 ended = run.call.unless_interrupted(call.as_mut()) => Some(ended),
-                () = run.wakers.release.notified() => {
+                () = run.until_claim_is_released() => {
                     Box::pin(self.release_claim(&run)).await;
                     busy.rest(None);
                     drop(run.call.unless_interrupted(call).await);
@@ -167,14 +160,7 @@ impl Runner {
 
     /// Ends the writes of a run. Returns its end, and whether it counts as a success or a failure.
     async fn end_of(&self, run: &Run, ended: Result<Outcome, Interrupt>) -> (End, Option<bool>) {
-        self.finish_crash(run).await;
-        let has_returned = ended.is_ok() && run.journal.lock().suspension().is_none();
-        let decided = run.control.borrow().outcome.clone();
-        let is_decided = decided.is_some();
-        let outcome = decided.unwrap_or_else(|| conclude(run, ended, self.pool.shared.engine.now()));
-        if !is_decided && !matches!(outcome, Outcome::Done(_) | Outcome::Again(_) | Outcome::Unstarted) {
-            self.close_event_log(run, &outcome, has_returned).await;
-        }
+        let Conclusion { outcome, resets_failures } = run.conclude(self, ended).await;
         let mut decided = None;
         let mut children = Vec::new();
         run.control.send_modify(|control| {
@@ -191,7 +177,7 @@ impl Runner {
         }
         let verdict = verdict(&run.task, &outcome);
         let mut task = Cow::Borrowed(&run.task);
-        if self.resets_failures(run) {
+        if resets_failures {
             task.to_mut().head.failures = 0;
         }
         (task.end(&run.options, outcome, now, chance), verdict)
@@ -221,126 +207,61 @@ impl Runner {
         if run.task.head.crashes > 1 && !run.task.is_resident() {
             Box::pin(time::sleep(SETTLE)).await;
         }
-        if self.handlers.compensates(&run.task.spec.kind) && !run.task.is_resident() {
-            if Box::pin(self.write_part(run, part::COMPENSATES, "1".into())).await.is_err() {
-                return Outcome::Unstarted;
-            }
-            // Its cancel comes as news.
-            Job::new(self.clone(), run.clone()).start_following();
+        if run.before_handler(self).await.is_err() {
+            return Outcome::Unstarted;
         }
-        let call = |SharedRun(own)| branches::observe(run, self.handlers.call(Job::new(self.clone(), own)));
+        let call = |SharedRun(own)| run.observe(self.handlers.call(Job::new(self.clone(), own)));
         let handler = async {
             match self.runtime.host {
                 Host::Rust => self.in_handler(run, run.call.run(SharedRun(run.clone()), call)).await,
                 Host::Foreign => run.host().await,
             }
         };
-        let mail = async {
-            if !run.task.is_resident() {
-                return pending().await;
-            }
-            tokio::select! {
-                biased;
-                never = self.fetch_mail(run) => never,
-                never = self.cancel_on_stop(run) => never,
-            }
-        };
+        let mail =
+            async { if run.task.is_resident() { run.follow_inbox(self).await } else { pending().await } };
         let ended = tokio::select! {
             biased;
             ended = handler.instrument(span("pool.work", self.pool.name())) => ended,
             never = mail => match never {},
         };
-        // A handler without its claim has got to its end in a branch that could not be seen.
-        if run.stopped_at.get().is_none() && run.journal.lock().suspension().is_some() {
-            Job::new(self.clone(), run.clone()).note_activity();
-        }
-        if run.journal.lock().has_parallel_compensations() {
-            self.until_branches_end(run).await;
-        }
-        if run.close_journal() {
-            Box::pin(self.until_functions_end(run)).await;
-        }
-        if run.control.borrow().writes > 0 {
-            run.until(|control| control.writes == 0).await;
-        }
-        self.crash_before_end(run, &ended);
-        if let Some(suspension) = run.journal.lock().suspension() {
-            return suspension.clone();
+        if let Some(suspension) = run.after_handler(self, &ended).await {
+            return suspension;
         }
         let is_given_up = matches!(ended, Ok(Done::GiveUp(_)));
         let declined = run.control.borrow().declined.clone();
-        match declined.filter(|_| !is_given_up) {
-            Some(reason) => self.decline(run, reason).await,
-            None if let Some(outcome) = self.outcome_of_compensation(run, &ended) => outcome,
-            None => self.with_late_news(run, self.outcome(run, ended)).await,
+        if let Some(reason) = declined.filter(|_| !is_given_up) {
+            return self.decline(run, reason).await;
+        }
+        match run.outcome_of_handler(self, ended).await {
+            done @ Outcome::Done(_) if run.task.is_resident() => run.outcome_of_return(self, done),
+            outcome => outcome,
         }
     }
 
-    /// The outcome of a handler, given the signals and messages that it has not taken.
-    async fn with_late_news(&self, run: &Run, mut outcome: Outcome) -> Outcome {
-        if matches!(outcome, Outcome::Done(_)) && !run.mailboxes.lock().is_empty() {
-            outcome = self.close_mailboxes(run).await.unwrap_or(outcome);
-        }
-        match outcome {
-            Outcome::Again(restart) => self.with_signals(run, restart).await,
-            Outcome::Done(_) => {
-                self.warn_of_untaken_signals(run).await;
-                self.outcome_of_return(run, outcome)
+    /// Gives a suspended handler of another language the time to return, so that it needs no shadow.
+    async fn until_unwound(&self, run: &Run) {
+        if self.runtime.host == Host::Foreign {
+            tokio::select! {
+                biased;
+                () = run.call.until(|status| status.stage == Stage::Returned) => {}
+                () = time::sleep_awake(time::awake() + PATIENCE) => {}
             }
-            _ => outcome,
-        }
-    }
-
-    /// A task that begins again takes along the signals that it has not taken: their senders were told that they are stored.
-    #[boxed]
-    async fn with_signals(&self, run: &Run, restart: Restart) -> Outcome {
-        if self.read_news(run).await.is_err() {
-            return Outcome::Postponed(0);
-        }
-        let has_children = run.journal.lock().unfinished_children().next().is_some();
-        let children = if has_children {
-            self.pool.shared.live_children(&run.task).await.unwrap_or_default()
-        } else {
-            Vec::new()
-        };
-        let journal = run.journal.lock();
-        let Task { id, spec, .. } = &run.task;
-        if let Some(name) = children.first() {
-            tracing::warn!(?id, kind = ?spec.kind, ?name, "a task begins again, which cancels a child: join it first, or start it detached");
-        }
-        if let Some(name) = journal.background_signal() {
-            tracing::warn!(?id, kind = ?spec.kind, ?name, "a task begins again without a signal that a parallel wait has taken");
-        }
-        let (mut signals, news) = journal.untaken_signals();
-        renumber(&mut signals);
-        Outcome::Again(Restart { news, signals, ..restart })
-    }
-
-    /// The senders of these signals were told that they are stored.
-    async fn warn_of_untaken_signals(&self, run: &Run) {
-        if run.wakers.news.notified().now_or_never().is_some() {
-            drop(self.read_news(run).await);
-        }
-        let (signals, _) = run.journal.lock().untaken_signals();
-        for (name, _) in signals {
-            tracing::warn!(id = ?run.task.id, kind = ?run.task.spec.kind, ?name, "a task is done, and has never taken a signal");
         }
     }
 
     /// Reads what earlier runs have stored.
     async fn load(&self, run: &Run) -> Result<()> {
-        // A task may have signals before its first run.
-        if run.task.head.starts > 1 || !run.task.is_resident() {
-            let journal = Journal::new(self.read_journal(&run.task).await?);
-            if journal.has_limits() {
-                run.hold_test_clock();
-            }
-            *run.journal.lock() = journal;
-        }
-        if run.task.is_resident() { self.receive(run, true).await } else { Ok(()) }
+        run.load_journal(self).await?;
+        if run.task.is_resident() { run.load_inbox(self).await } else { Ok(()) }
     }
 
-    fn outcome(&self, run: &Run, ended: Result<Done, String>) -> Outcome {
+    /// What the end of a handler means for a task without checkpoints. A failure is not retried if `is_final` says so.
+    pub(crate) fn outcome(
+        &self,
+        run: &Run,
+        ended: Result<Done, String>,
+        is_final: impl FnOnce(&str) -> bool,
+    ) -> Outcome {
         let (id, kind, attempt) =
             (run.task.id.as_str(), run.task.spec.kind.as_str(), run.task.head.failures + 1);
         match ended {
@@ -372,45 +293,25 @@ impl Runner {
                 if !self.runtime.host.logs_failures() {
                     tracing::warn!(?id, ?kind, attempt, error = ?first_line(&error), "the handler failed");
                 }
-                let is_final = run.journal.lock().is_final(&error) && !run.task.is_resident();
+                let is_final = is_final(&error) && !run.task.is_resident();
                 if is_final { Outcome::GiveUp(error) } else { Outcome::Failed(error) }
             }
         }
     }
 }
 
-/// The outcome of a run that no step has ended.
-fn conclude(run: &Run, ended: Result<Outcome, Interrupt>, now: u64) -> Outcome {
-    let mut journal = run.journal.lock();
-    // The time that a handler waits is not held against it.
-    let may_have_branches = !matches!(journal.branches(), Branches::Waiting(_));
-    if ended == Err(Interrupt::Grace) && may_have_branches && journal.idle_mark().is_some() {
-        journal.stop(Outcome::Postponed(0));
-    } else if matches!(ended, Err(Interrupt::TimeLimit | Interrupt::Grace)) {
-        journal.suspend(now);
-    }
-    if journal.has_stopped_branch() {
-        run.warn_of_stopped_branch();
-    }
-    let suspension = journal.suspension().cloned();
-    drop(journal);
-    suspension.unwrap_or_else(|| ended.unwrap_or_else(|interrupt| interrupted(run, interrupt)))
-}
-
-fn interrupted(run: &Run, interrupt: Interrupt) -> Outcome {
-    if interrupt == Interrupt::Grace && run.task.is_resident() {
-        warn_of_late_stop(run);
-    }
+/// The outcome of a run whose handler was stopped.
+pub(crate) fn interrupted(run: &Run, interrupt: Interrupt) -> Outcome {
     match interrupt {
         Interrupt::TimeLimit => time_out(run),
         Interrupt::Unfetched => Outcome::Unstarted,
-        Interrupt::Grace if run.control.borrow().ends_with_grace => Done::from(()).outcome(&run.body),
-        Interrupt::Grace if !run.task.is_resident() => {
+        Interrupt::Grace if run.task.is_resident() => run.outcome_after_grace(),
+        Interrupt::Grace => {
             let Task { id, spec, .. } = &run.task;
             tracing::warn!(?id, kind = ?spec.kind, "the handler is stopped at the end of its grace; unless cancelled, the task runs again");
             Outcome::Postponed(0)
         }
-        Interrupt::Grace | Interrupt::Lost | Interrupt::Suspended => Outcome::Postponed(0),
+        Interrupt::Lost | Interrupt::Suspended => Outcome::Postponed(0),
     }
 }
 
@@ -420,4 +321,16 @@ fn time_out(run: &Run) -> Outcome {
     let Task { id, spec, .. } = &run.task;
     tracing::warn!(?id, kind = ?spec.kind, ?limit, "the handler is stopped at its time limit");
     Outcome::Failed(format!("the handler ran for longer than its time limit of {limit:?}"))
+}
+
+impl Run {
+    /// Has the language run its handler.
+    pub(super) async fn host(self: &Arc<Self>) -> Result<Done, String> {
+        let end = self.call.host(SharedRun(self.clone())).await;
+        match self.control.borrow().meaning.clone() {
+            // A handler may give up and then fail, so that its error is logged.
+            Some(Done::GiveUp(reason)) => Ok(Done::GiveUp(reason)),
+            meaning => end.map(|result| meaning.unwrap_or(Done::Result(result))),
+        }
+    }
 }

@@ -3,24 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use ponos_base::handler::Cancellation;
 use ponos_base::time;
-use ponos_macros::boxed;
 use ponos_model::call::CancelLevel;
-use ponos_model::error::{Error, Result};
-use ponos_pool_model::pool::command::{Command, Write};
-use ponos_pool_model::pool::keys::part;
-use ponos_pool_model::pool::log::{LONGEST_LINE, LogEntry};
-use ponos_pool_model::pool::task::Outcome;
-use ponos_pool_model::pool::wire::Wire;
+use ponos_model::error::Result;
 
 use super::run::Run;
 use super::runner::Runner;
-use crate::pool::resident::readiness::check_resident;
-use crate::pool::shared::fenced;
-use crate::pool::{BatchCounts, Task, TaskOptions};
-use crate::step::StepBuilder;
+use crate::pool::BatchCounts;
 
 /// A run of a task in a handler. If another worker owns the task by then, its writes are refused.
 #[derive(Clone)]
@@ -28,7 +18,7 @@ pub struct Job {
     pub(crate) runner: Arc<Runner>,
     pub(crate) run: Arc<Run>,
     batch: Option<BatchCounts>,
-    cancellation: Cancellation,
+    pub(crate) cancellation: Cancellation,
     /// See `Run::job_clones`; absent in the clones of Ponos itself.
     _counted: Option<Arc<()>>,
 }
@@ -127,24 +117,6 @@ impl Job {
         self.batch
     }
 
-    /// The results of the tasks that it came [after](TaskOptions::after), or of its [batch](crate::pool::BatchOptions::then), in
-    /// their order. That of a task that has failed or was cancelled is `None`.
-    ///
-    /// *Errors*: `Fenced` if another worker owns the task now; `NotFound` if a result was not [kept](TaskOptions::keep_result) until this
-    /// task was added; `Timeout`, `Unavailable`. *Cost*: one round trip; two with large results.
-    #[boxed]
-    pub async fn results(&self) -> Result<Vec<Option<Bytes>>> {
-        let results = self.runner.read_results(&self.run).await;
-        // They are deleted when the task is done, so they only count while this run does.
-        let results = self.check_run().and(results);
-        results.map_err(|error| error.at("job.results", self.kind()))
-    }
-
-    pub(crate) fn check_run(&self) -> Result<()> {
-        self.check_awake()?;
-        if self.runner.counts(&self.run) { Ok(()) } else { Err(fenced()) }
-    }
-
     /// A fencing token: a number that is higher for each later run in the pool. Other systems can store the
     /// highest one that they have seen for a task or a key, and refuse requests with a lower one.
     #[must_use]
@@ -174,11 +146,6 @@ impl Job {
         self.cancellation.level().max(is_over.then_some(CancelLevel::Deadline))
     }
 
-    /// Waits until the handler should stop.
-    pub async fn cancelled(&self) {
-        crate::pool::durable::branches::unobserved(self.cancellation.cancelled()).await;
-    }
-
     /// Says that this worker cannot run the task, for example because a newer program has written its payload. When the handler
     /// returns or fails, the task goes to another worker without using a retry, unless the handler
     /// [gives it up](super::Done::GiveUp). If all workers have declined it, the attempt fails with this reason.
@@ -194,152 +161,6 @@ impl Job {
     pub fn decline(&self, reason: impl Into<String>) {
         let reason = reason.into();
         self.run.control.send_modify(|control| control.declined = Some(reason));
-    }
-
-    /// Reports progress, which [`Task::info`] and [`Task::next_progress`] return.
-    ///
-    /// *Errors*: `Fenced` if another worker owns the task now: stop; `Invalid` above `max_value`. *Cost*: one
-    /// round trip, shared with others.
-    pub async fn progress(&self, progress: impl Into<Bytes>) -> Result<()> {
-        let progress = progress.into();
-        self.check_size("job.progress", "the progress", &progress)?;
-        if self.is_replaying() {
-            return self.check_run();
-        }
-        self.write_part(part::PROGRESS, progress).await.map_err(|error| error.at("job.progress", self.kind()))
-    }
-
-    /// Reports that a resident has started well, which [`Task::wait_ready`] waits for. One that takes
-    /// [turns](super::Resident::turn) need not call this.
-    ///
-    /// *Errors*: `Invalid` for a task that is no resident; `Fenced` if another worker owns it now: stop.
-    /// *Cost*: one round trip, shared with others.
-    #[boxed]
-    pub async fn report_ready(&self) -> Result<()> {
-        let reported = async {
-            check_resident(&self.run.task)?;
-            self.write_part(part::READY, Bytes::from_static(b"1")).await
-        };
-        reported.await.map_err(|error| error.at("job.report_ready", self.kind()))
-    }
-
-    /// Adds a line to the [log](Task::logs) of the task, which its page in the dashboard shows. A line is cut after 2,000 bytes.
-    ///
-    /// *Errors*: `Fenced` if another worker owns the task now: stop. *Consistency*: the line is sent at once, and is stored before the
-    /// task ends. A crash loses at most the last line. *Cost*: one write; the call waits only for earlier lines.
-    ///
-    /// ```
-    /// # tokio::runtime::Runtime::new()?.block_on(async {
-    /// use ponos::pool::{Handlers, Job};
-    /// let pool = ponos::Ponos::open("memory://").await?.pool("mails").await?;
-    /// let _worker = pool.work(Handlers::new().on("send", async |job: Job| job.log("connected").await)).await?;
-    /// let task = pool.enqueue("send", "").await?;
-    /// task.result().await?;
-    /// assert_eq!(task.logs().await?.lines[0].text, "connected");
-    /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
-    /// ```
-    pub async fn log(&self, text: &str) -> Result<()> {
-        let is_replaying = self.is_replaying();
-        self.check_run().map_err(|error| error.at("job.log", self.kind()))?;
-        let is_beside_function = !self.run.functions.lock().is_empty();
-        if !self.run.task.is_resident()
-            && !self.run.journal.lock().replay.is_new_line(text, is_beside_function, is_replaying)
-        {
-            return self.check_run();
-        }
-        let end = text.floor_char_boundary(LONGEST_LINE);
-        let text = [&text[..end], if end < text.len() { "…" } else { "" }].concat();
-        let at = self.runner.pool.shared.engine.now();
-        let command = |number| {
-            let line = LogEntry { at, start: self.run.task.head.starts, number, text: text.into() };
-            Command::Write(Write {
-                claim: self.run.task.claim(),
-                part: part::LOG.into(),
-                value: line.encode(),
-            })
-        };
-        self.write_line(command).await.map_err(|error| error.at("job.log", self.kind()))
-    }
-
-    /// Whether an earlier run has made this call of `log` or `progress`.
-    fn is_replaying(&self) -> bool {
-        self.note_activity();
-        !self.run.task.is_resident() && self.run.journal.lock().is_replaying()
-    }
-
-    #[boxed]
-    async fn write_part(&self, part: &'static [u8], value: Bytes) -> Result<()> {
-        let write = Write { claim: self.run.task.claim(), part: part.into(), value };
-        self.write(Command::Write(write), None, |_, _| {}).await.map(drop)
-    }
-
-    /// Enqueues a child task in the same pool, unless another worker owns this task by now. It has the same tenant, if
-    /// `options` name none.
-    ///
-    /// *Errors*: `Fenced` if another worker owns the task now; those of
-    /// [`Pool::enqueue_with`](crate::pool::Pool::enqueue_with). *Consistency*: as that. If this task
-    /// is retried, it enqueues those children again that no checkpoint has followed: give them [ids](TaskOptions::id) to get each once. *Cost*: one round trip.
-    ///
-    /// ```
-    /// # let runtime = tokio::runtime::Runtime::new()?;
-    /// # runtime.block_on(async {
-    /// use ponos::pool::{Handlers, Job, TaskOptions};
-    /// let pool = ponos::Ponos::open("memory://").await?.pool("orders").await?;
-    /// let order = async |job: Job| {
-    ///     let once = TaskOptions::default().id(format!("mail-{}", job.id()));
-    ///     job.enqueue("mail", "thank you", once).await.map(|child| child.id())
-    /// };
-    /// let _worker = pool.work(Handlers::new().on("order", order)).await?;
-    /// let child = pool.enqueue("order", "").await?.result().await?;
-    /// assert_eq!(pool.task(std::str::from_utf8(&child).expect("an id"))?.payload().await?, "thank you");
-    /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
-    /// ```
-    pub async fn enqueue(&self, kind: &str, payload: impl Into<Bytes>, options: TaskOptions) -> Result<Task> {
-        self.enqueue_once(kind, payload.into(), options)
-            .await
-            .map_err(|error| error.at("job.enqueue", self.kind()))
-    }
-
-    /// Ends the task with this result, together with a step on maps and streams: all is stored, or nothing. What
-    /// the handler returns after that changes nothing.
-    ///
-    /// So the effects of a task are exact, however often it runs. The pool and all maps and streams of the step
-    /// have to be in one [scope](crate::Ponos::scope).
-    ///
-    /// *Errors*: `Fenced` if another worker owns the task now; `Conflict` if a condition of the step does not
-    /// hold; otherwise those of [`StepBuilder::commit`]. Then nothing was stored, and the task goes on.
-    /// *Consistency*: as [`StepBuilder::commit`]. *Cost*: one round trip.
-    ///
-    /// ```
-    /// # let runtime = tokio::runtime::Runtime::new()?;
-    /// # runtime.block_on(async {
-    /// use ponos::pool::{Handlers, Job};
-    /// let shop = ponos::Ponos::open("memory://").await?.scope("shop");
-    /// let (stock, pool) = (shop.map("stock").await?, shop.pool("orders").await?);
-    /// let sold = stock.clone();
-    /// let sell = move |job: Job| {
-    ///     let step = sold.txn().incr("pen", -1);
-    ///     async move { job.done_with(step, "sold").await }
-    /// };
-    /// let _worker = pool.work(Handlers::new().on("sell", sell)).await?;
-    /// assert_eq!(pool.enqueue("sell", "").await?.result().await?, "sold");
-    /// stock.sync().await?; // the result may be here before the local copy has the change
-    /// assert_eq!(stock.get("pen").as_deref(), Some(&b"-1"[..]));
-    /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
-    /// ```
-    pub async fn done_with(&self, step: impl Into<StepBuilder>, result: impl Into<Bytes>) -> Result<()> {
-        let (result, run) = (result.into(), &self.run);
-        self.check_size("job.done_with", "the result", &result)?;
-        if run.control.borrow().outcome.is_some() {
-            return Err(Error::conflict("the task has ended already").at("job.done_with", self.kind()));
-        }
-        self.crash_before_done_with()?;
-        let end = run.task.end(&run.options, Outcome::Done(result), 0, 0);
-        // The end that the worker sends later changes nothing. But if the engine has lost this one, it makes the task run again.
-        let done = self.write(Command::End(end), Some(step.into()), |control, reply| {
-            control.outcome = control.outcome.take().or_else(|| reply.map(|_| Outcome::Postponed(0)));
-        });
-        done.await.map(drop).map_err(|error| error.at("job.done_with", self.kind()))
     }
 
     /// Refuses a value that is too large to be stored with the task.

@@ -31,7 +31,7 @@ impl Runner {
             group: options.group.as_str().into(),
             weight: options.weight,
             kinds: self.handlers.served(),
-            process: Some(crate::pool::inspect::workers::this_process(
+            process: Some(crate::pool::shared::members::this_process(
                 options.concurrency,
                 shared.engine.now(),
             )),

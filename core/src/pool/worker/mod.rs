@@ -1,9 +1,13 @@
-//! Workers: handlers of a program that run tasks of a pool.
+//! Workers: they join a pool, claim tasks and run the handlers of a program.
+//!
+//! `membership` keeps the lease, `scheduler` claims and ends tasks, and `execute` runs one. They know durable functions and residents
+//! only by the traits of `hooks`.
 
-pub(super) mod crash_state;
 mod decline;
 pub(super) mod done;
-mod execute;
+pub(super) mod execute;
+mod handlers;
+pub(super) mod hooks;
 pub(super) mod job;
 pub(super) mod lending;
 mod membership;
@@ -12,209 +16,23 @@ pub(super) mod run;
 pub(super) mod runner;
 pub(super) mod scheduler;
 mod session;
-mod upkeep;
+pub(super) mod upkeep;
 mod writes;
 
-use std::collections::BTreeMap;
-use std::fmt::Display;
-use std::ops::RangeInclusive;
-use std::pin::Pin;
 use std::sync::Arc;
 
 pub use self::done::Done;
+pub use self::handlers::{Handlers, Next};
 pub use self::job::Job;
 
 use ponos_base::handler::Host;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
-use ponos_pool_model::pool::records::Served;
-use ponos_pool_model::pool::task::Options;
 
 use self::runner::Runner;
 use self::runner::crew::Crew;
 use super::Pool;
-use super::options::{KindOptions, WorkOptions, check_name};
-use super::resident::handler::Resident;
-
-/// What a handler does: an end, or what it says when it fails.
-type Ending = Pin<Box<dyn Future<Output = Result<Done, String>> + Send>>;
-
-/// A handler for tasks of one kind.
-#[derive(Clone)]
-pub(super) struct Handler {
-    pub(super) versions: (u32, u32),
-    /// Absent if another language runs it.
-    pub(super) call: Option<Call>,
-}
-
-type Call = Arc<dyn Fn(Job) -> Ending + Send + Sync>;
-type Middleware = Arc<dyn Fn(Job, Next) -> Ending + Send + Sync>;
-
-/// The rest of the middleware and the handler: see [`Handlers::around`].
-pub struct Next {
-    middleware: Arc<[Middleware]>,
-    at: usize,
-    handler: Call,
-}
-
-impl std::fmt::Debug for Next {
-    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        out.write_str("Next")
-    }
-}
-
-impl Next {
-    /// Runs them, and returns how the handler has ended.
-    ///
-    /// # Errors
-    /// The text of the handler's error.
-    pub async fn run(self, job: Job) -> Result<Done, String> {
-        match self.middleware.get(self.at).cloned() {
-            Some(middleware) => middleware(job, Self { at: self.at + 1, ..self }).await,
-            None => (self.handler)(job).await,
-        }
-    }
-}
-
-/// The handlers of a worker, by kind of task. Tasks of other kinds, or with versions that the handlers do not
-/// support, wait for another worker.
-#[derive(Clone, Default)]
-pub struct Handlers {
-    pub(super) kinds: BTreeMap<String, Handler>,
-    pub(super) defaults: BTreeMap<String, KindOptions>,
-    middleware: Arc<[Middleware]>,
-}
-
-impl std::fmt::Debug for Handlers {
-    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        out.debug_set().entries(self.kinds.keys()).finish()
-    }
-}
-
-impl Handlers {
-    /// Creates an empty set of handlers.
-    #[must_use]
-    pub fn new() -> Self {
-        Self::default()
-    }
-
-    /// Adds a handler for tasks of a kind. After an error or a panic the task is retried.
-    #[must_use]
-    pub fn on<H, F, R, E>(self, kind: &str, handler: H) -> Self
-    where
-        H: Fn(Job) -> F + Send + Sync + 'static,
-        F: Future<Output = Result<R, E>> + Send + 'static,
-        R: Into<Done> + 'static,
-        E: Display + 'static,
-    {
-        self.on_versions(kind, 0..=u32::MAX, handler)
-    }
-
-    /// As [`Handlers::on`], for these versions of the payload.
-    #[must_use]
-    pub fn on_versions<H, F, R, E>(mut self, kind: &str, versions: RangeInclusive<u32>, handler: H) -> Self
-    where
-        H: Fn(Job) -> F + Send + Sync + 'static,
-        F: Future<Output = Result<R, E>> + Send + 'static,
-        R: Into<Done> + 'static,
-        E: Display + 'static,
-    {
-        let call = move |job| -> Ending {
-            let ending = handler(job);
-            Box::pin(async move { ending.await.map(Into::into).map_err(|error| error.to_string()) })
-        };
-        let versions = (*versions.start(), *versions.end());
-        self.kinds.insert(kind.to_owned(), Handler { versions, call: Some(Arc::new(call)) });
-        self
-    }
-
-    /// Adds a handler for residents of a kind. Each call takes [turns](Resident::turn) until there are none.
-    /// If it returns before that, the resident has ended; after an error or a panic the handler is called
-    /// again.
-    #[must_use]
-    pub fn resident<H, F, E>(self, kind: &str, handler: H) -> Self
-    where
-        H: Fn(Resident) -> F + Send + Sync + 'static,
-        F: Future<Output = Result<(), E>> + Send + 'static,
-        E: Display + 'static,
-    {
-        self.on(kind, move |job| handler(Resident::new(job)))
-    }
-
-    /// Sets the defaults for the tasks of a kind. They apply whichever program adds the task, unless it gives its own.
-    #[must_use]
-    pub fn defaults(mut self, kind: &str, options: KindOptions) -> Self {
-        self.defaults.insert(kind.to_owned(), options);
-        self
-    }
-
-    /// Adds middleware around all handlers. What is added first is outermost.
-    ///
-    /// ```
-    /// use ponos::pool::{Handlers, Job, Next};
-    /// let handlers = Handlers::new().around(async |job: Job, next: Next| {
-    ///     let id = job.id();
-    ///     next.run(job).await.inspect_err(|error| eprintln!("{id} has failed: {error}"))
-    /// });
-    /// ```
-    #[must_use]
-    pub fn around<M, F>(mut self, middleware: M) -> Self
-    where
-        M: Fn(Job, Next) -> F + Send + Sync + 'static,
-        F: Future<Output = Result<Done, String>> + Send + 'static,
-    {
-        let added: Middleware = Arc::new(move |job, next| Box::pin(middleware(job, next)));
-        self.middleware = self.middleware.iter().cloned().chain([added]).collect();
-        self
-    }
-
-    fn served(&self) -> Vec<Served> {
-        let served = |(kind, Handler { versions: (lowest, highest), .. }): (&String, &Handler)| Served {
-            kind: kind.into(),
-            lowest: *lowest,
-            highest: *highest,
-        };
-        self.kinds.iter().map(served).collect()
-    }
-
-    fn defaults_of(&self, kind: &str) -> Options {
-        self.defaults.get(kind).and_then(|options| options.stored().ok()).unwrap_or_default()
-    }
-
-    pub(super) fn keeps_checkpoints(&self, kind: &str) -> bool {
-        self.defaults.get(kind).is_some_and(|options| options.keep_checkpoints)
-    }
-
-    pub(super) fn compensates(&self, kind: &str) -> bool {
-        self.defaults.get(kind).is_some_and(|options| options.compensates)
-    }
-
-    pub(super) fn cancels_on_stop(&self, kind: &str) -> bool {
-        self.defaults.get(kind).is_some_and(|options| options.cancel_on_stop)
-    }
-
-    async fn call(&self, job: Job) -> Result<Done, String> {
-        let handler = self.kinds.get(job.kind()).and_then(|handler| handler.call.clone());
-        let handler = handler.ok_or("this worker has no handler for the kind")?;
-        Next { middleware: self.middleware.clone(), at: 0, handler }.run(job).await
-    }
-
-    fn check(&self) -> Result<()> {
-        self.kinds.keys().chain(self.defaults.keys()).try_for_each(|kind| check_name("kind", kind))?;
-        if self.kinds.is_empty() {
-            return Err(Error::invalid("a worker needs a handler for some kind of task"));
-        }
-        if let Some(kind) = self.defaults.keys().find(|kind| !self.kinds.contains_key(*kind)) {
-            return Err(Error::invalid(format!("there are defaults for the kind {kind:?}, but no handler")));
-        }
-        if let Some((kind, _)) =
-            self.defaults.iter().find(|(kind, options)| options.on_dead.as_ref() == Some(kind))
-        {
-            return Err(Error::invalid(format!("on_dead of the kind {kind:?} must name another kind")));
-        }
-        self.defaults.values().try_for_each(|options| options.stored().map(drop))
-    }
-}
+use super::options::WorkOptions;
 
 impl Pool {
     /// Starts a worker: it runs tasks with these handlers until it is closed. Any number of programs can do

@@ -35,21 +35,17 @@ use super::run::{Run, SharedRun};
 use super::session::Session;
 use super::upkeep::observations::Observations;
 use crate::pool::Pool;
-use crate::pool::durable::journal_cache::JournalCache;
 use crate::pool::options::WorkOptions;
 use crate::pool::shared::meters::KindMeters;
 
 /// How long a worker on standby waits for the one that was woken.
 const STANDBY: Duration = Duration::from_millis(25);
 
-/// The memory for the waiting handlers of one worker.
-pub(crate) const WAITING_HANDLERS_BYTES: usize = 128 << 20;
-
 /// A worker in its pool, or in one part of that.
 pub(crate) struct Runner {
     pub(crate) crew: Arc<Crew>,
     /// The number of its part.
-    pub(super) index: usize,
+    pub(crate) index: usize,
     pub(crate) pool: Pool,
     pub(super) link: Arc<dyn PoolEngine>,
     /// It gets notices as long as this is there.
@@ -69,21 +65,9 @@ pub(crate) struct Runner {
     pub(super) lease: Arc<Lease>,
     /// Shared by the tasks that a closing worker waits for, such as the signals of late branches.
     pub(crate) last_duties: Arc<tokio::sync::RwLock<()>>,
-    pub(crate) journals: Mutex<JournalCache>,
     /// Whether it is about to check the routes.
     pub(super) is_routing: AtomicBool,
     ended: watch::Sender<bool>,
-}
-
-/// The rounds of a worker's event loop: see `event_loop.rs`.
-#[derive(Default)]
-pub(crate) struct Rounds {
-    pub(crate) has_event_loop: bool,
-    /// Whether the language runs no clean-up of a suspended handler.
-    pub(crate) never_unwinds: bool,
-    pub(crate) wanted: u64,
-    pub(crate) started: u64,
-    pub(crate) finished: u64,
 }
 
 /// What a worker knows and does.
@@ -201,7 +185,6 @@ impl Runner {
             has_pushes: Notify::new(),
             busy: Busy::library(),
             last_duties: Arc::default(),
-            journals: Mutex::default(),
             is_routing: AtomicBool::new(false),
             ended: watch::Sender::new(false),
         });

@@ -18,6 +18,7 @@ use ponos_pool_model::pool::task::NEWS;
 use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{NEVER, TaskId, keys};
 
+use super::hooks::Change;
 use super::runner::{Runner, State};
 use crate::pool::shared::{accepted, fenced};
 
@@ -30,7 +31,7 @@ const SECOND_IN_LINE: Duration = Duration::from_millis(350);
 /// About the most bytes of the ends in one call.
 const END_BYTES: usize = 1 << 20;
 /// From this size on, the body of a task counts for that.
-pub(super) const LARGE_BODY_BYTES: usize = 4 << 10;
+pub(crate) const LARGE_BODY_BYTES: usize = 4 << 10;
 
 /// Where commits are scarce, how long a worker waits for more ends after it has started several tasks.
 const GATHERING: Duration = Duration::from_millis(2);
@@ -365,7 +366,11 @@ impl Runner {
             let with_news = subject.strip_prefix(NEWS);
             let id = TaskId::new(with_news.unwrap_or(&subject));
             for (_, run) in state.runs.range((id.clone(), 0)..=(id, u64::MAX)) {
-                if with_news.is_some() { run.wakers.news.notify_one() } else { run.signal() }
+                run.announce(match with_news {
+                    Some(_) => Change::Checkpoints,
+                    None if run.task.is_resident() => Change::Inbox,
+                    None => Change::Cancel,
+                });
             }
         }
         let session = &mut state.session;

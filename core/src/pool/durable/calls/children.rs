@@ -119,8 +119,8 @@ impl Job {
             self.note_exact_call();
         }
         self.note_time();
-        self.run.journal.lock().replay.note_call(name);
-        self.run.wakers.order.notify_one();
+        self.run.journal().replay.note_call(name);
+        self.run.durable.wakers.order.notify_one();
         if self.was_interrupted(&start_name(name), None) {
             return self.interrupt_start(name).await;
         }
@@ -157,8 +157,8 @@ impl Job {
                 let refused = Checkpoint { failures: 1, ..self.new_checkpoint(CALL, NEVER) };
                 self.value_of(name, self.record_failure(name, refused, error.message()).await?)?;
             }
-            Err(_) => self.run.journal.lock().free(name),
-            Ok(_) => self.run.journal.lock().go_on(),
+            Err(_) => self.run.journal().free(name),
+            Ok(_) => self.run.journal().go_on(),
         }
         drop(work);
         self.crash_after(point)?;
@@ -166,7 +166,7 @@ impl Job {
     }
 
     async fn interrupt_start(&self, name: &str) -> Result<Task> {
-        self.run.journal.lock().free(name);
+        self.run.journal().free(name);
         let name = start_name(name);
         let (call, _) = self.open_call(&name).await?;
         Err(self.raise_cancel(call, &name).await)
@@ -249,7 +249,7 @@ impl Job {
     }
 
     /// Adds a task, unless this call has done so in an earlier run.
-    pub(crate) async fn enqueue_once(
+    pub(super) async fn enqueue_once(
         &self,
         kind: &str,
         payload: Bytes,
@@ -263,21 +263,21 @@ impl Job {
         let TaskOptions { id, tenant, key, .. } = &new.options;
         let identity = Key::new().name(kind).name(tenant).name(key.as_deref().unwrap_or_default());
         let own_id = id.as_deref().filter(|id| !id.is_empty());
-        let is_beside_function = !self.run.functions.lock().is_empty();
-        let fingerprint = self.run.journal.lock().replay.fingerprint(identity, own_id, &payload);
-        self.run.journal.lock().note_reaction();
-        let earlier = self.run.journal.lock().replay.take_enqueued(fingerprint);
+        let is_beside_function = !self.run.durable.functions.lock().is_empty();
+        let fingerprint = self.run.journal().replay.fingerprint(identity, own_id, &payload);
+        self.run.journal().note_reaction();
+        let earlier = self.run.journal().replay.take_enqueued(fingerprint);
         if let Some(id) = earlier {
             self.adopt(&id);
             return Ok(pool.handle(id));
         }
-        if own_id.is_none() && self.run.journal.lock().replay.has_enqueued_in_earlier_work(fingerprint) {
+        if own_id.is_none() && self.run.journal().replay.has_enqueued_in_earlier_work(fingerprint) {
             self.warn_of_repeated_enqueue(kind);
         }
         let _work = self.work("")?;
-        self.run.journal.lock().go_past_failures(kind);
+        self.run.journal().go_past_failures(kind);
         // The task may depend on what the handler has got. Earlier calls of this kind can wait for the next checkpoint.
-        if self.run.journal.lock().replay.has_unstored_delivery() {
+        if self.run.journal().replay.has_unstored_delivery() {
             self.store_events().await?;
         }
         let part = pool.part_for(&new).await?;
@@ -286,9 +286,9 @@ impl Job {
         self.adopt(&child.id);
         if !self.run.task.is_resident() {
             let enqueued = Enqueued { fingerprint, id: child.id.clone(), is_beside_function };
-            self.run.journal.lock().replay.note_enqueued(enqueued);
+            self.run.journal().replay.note_enqueued(enqueued);
             // It may undo a step, and the handler is then about to fail without another checkpoint.
-            if self.run.journal.lock().has_stored_failure() {
+            if self.run.journal().has_stored_failure() {
                 self.store_events().await?;
             }
         }

@@ -1,15 +1,17 @@
 //! The results that a task has got from its predecessors.
 
 use bytes::Bytes;
+use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
 use ponos_pool_model::pool::keys::{self, Fields, part};
 
+use crate::pool::worker::job::Job;
 use crate::pool::worker::run::Run;
 use crate::pool::worker::runner::Runner;
 
 impl Runner {
     /// One for each predecessor; nothing for a task of a batch that has failed.
-    pub(crate) async fn read_results(&self, run: &Run) -> Result<Vec<Option<Bytes>>> {
+    pub(super) async fn read_results(&self, run: &Run) -> Result<Vec<Option<Bytes>>> {
         let shared = &self.pool.shared;
         let after = &run.options.after;
         let count = after.len() + run.options.batch as usize;
@@ -34,5 +36,20 @@ impl Runner {
             ))),
             None => Ok(results),
         }
+    }
+}
+
+impl Job {
+    /// The results of the tasks that it came [after](TaskOptions::after), or of its [batch](crate::pool::BatchOptions::then), in
+    /// their order. That of a task that has failed or was cancelled is `None`.
+    ///
+    /// *Errors*: `Fenced` if another worker owns the task now; `NotFound` if a result was not [kept](TaskOptions::keep_result) until this
+    /// task was added; `Timeout`, `Unavailable`. *Cost*: one round trip; two with large results.
+    #[boxed]
+    pub async fn results(&self) -> Result<Vec<Option<Bytes>>> {
+        let results = self.runner.read_results(&self.run).await;
+        // They are deleted when the task is done, so they only count while this run does.
+        let results = self.check_run().and(results);
+        results.map_err(|error| error.at("job.results", self.kind()))
     }
 }

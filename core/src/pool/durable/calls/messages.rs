@@ -27,10 +27,10 @@ impl Job {
         let received = async {
             check_mailbox(name)?;
             self.note_exact_call();
-            let number = self.run.mailboxes.lock().entry(name.into()).or_default().taken + 1;
+            let number = self.run.durable.mailboxes.lock().entry(name.into()).or_default().taken + 1;
             self.send_answer(name, None);
             let checkpoint = checkpoint_name(name, number);
-            if self.run.journal.lock().has_wait_for(&checkpoint) {
+            if self.run.journal().has_wait_for(&checkpoint) {
                 return Err(Error::invalid(format!(
                     "an earlier call still waits for the mailbox {}: keep that call for the next race, or use one mailbox with a timeout",
                     quoted(name)
@@ -41,7 +41,7 @@ impl Job {
             }
             let envelope = Envelope::open(self.wait(&checkpoint, None).await?.unwrap_or_default());
             let payload = envelope.message.payload.clone();
-            let mut mailboxes = self.run.mailboxes.lock();
+            let mut mailboxes = self.run.durable.mailboxes.lock();
             let mailbox = mailboxes.entry(name.into()).or_default();
             mailbox.taken = number;
             mailbox.request = envelope.message.asks.then_some(envelope);
@@ -57,7 +57,7 @@ impl Job {
         let answer = answer.into();
         self.check_awake()?;
         self.check_size("job.answer_to", "the answer", &answer)?;
-        if self.run.mailboxes.lock().get(name).is_none_or(|mailbox| mailbox.taken == 0) {
+        if self.run.durable.mailboxes.lock().get(name).is_none_or(|mailbox| mailbox.taken == 0) {
             let message = format!("the handler has got no message from the mailbox {}", quoted(name));
             return Err(Error::invalid(message).at("job.answer_to", self.kind()));
         }
@@ -67,10 +67,11 @@ impl Job {
 
     /// A replay answers again while the sender may wait, because the earlier run may have crashed first.
     fn send_answer(&self, name: &str, value: Option<Vec<u8>>) {
-        let request = self.run.mailboxes.lock().get_mut(name).and_then(|mailbox| mailbox.request.take());
+        let request =
+            self.run.durable.mailboxes.lock().get_mut(name).and_then(|mailbox| mailbox.request.take());
         let Some(request) = request.filter(|request| self.now() <= request.answer_by) else { return };
         // The earlier run may have answered inside a function of `once`, and that answer may still be on its way.
-        if value.is_none() && self.run.journal.lock().is_replaying() {
+        if value.is_none() && self.run.journal().is_replaying() {
             return;
         }
         let Self { runner, run, .. } = self.uncounted();
@@ -87,15 +88,15 @@ impl Job {
 impl Runner {
     /// Refuses further messages to a task whose handler has returned. Returns its outcome, if it cannot be done yet.
     #[boxed]
-    pub(crate) async fn close_mailboxes(&self, run: &Run) -> Option<Outcome> {
+    pub(in crate::pool::durable) async fn close_mailboxes(&self, run: &Run) -> Option<Outcome> {
         let closed = self.write_part(run, part::CLOSED, run.task.head.fence.encode()).await;
         if closed.is_err() || self.read_news(run).await.is_err() {
             return Some(Outcome::Postponed(0));
         }
-        let (untaken, _) = run.journal.lock().untaken_signals();
+        let (untaken, _) = run.journal().untaken_signals();
         // Without a reader of its mailbox, a message would start the task again and again.
         let has_reader =
-            |name: &str| mailbox_of(name).is_some_and(|name| run.mailboxes.lock().contains_key(name));
+            |name: &str| mailbox_of(name).is_some_and(|name| run.durable.mailboxes.lock().contains_key(name));
         let late = untaken.into_iter().filter(|(name, _)| has_reader(name));
         // A moment later, its sender would have replaced the task.
         let body = late.map(|(_, value)| Envelope::open(value).start_body).find(|body| !body.is_empty())?;

@@ -18,9 +18,9 @@ use ponos_pool_model::pool::wire::Wire;
 
 use crate::pool::durable::ordering::{OpenCall, error_end};
 use crate::pool::durable::records::Work;
+use crate::pool::durable::state::RunningFunction;
 use crate::pool::options::check_name;
 use crate::pool::worker::job::Job;
-use crate::pool::worker::run::RunningFunction;
 use crate::step::StepBuilder;
 
 /// A larger detail of an error is not stored. A later run then gets only its text.
@@ -84,7 +84,7 @@ impl Function<'_> {
         if let Some((call, _work, _)) = job.take_function(name).filter(|_| job.records_errors()) {
             call.end_at_once(error_end(CallEnd::Error, "", Bytes::new()));
         }
-        job.run.journal.lock().free(name);
+        job.run.journal().free(name);
     }
 
     pub(super) async fn end(self, end: FunctionEnd) -> Result<NextAction> {
@@ -182,14 +182,14 @@ impl Job {
         }
         let point = self.crash_before("once_with", name)?;
         let work = self.begin_step(name).await?;
-        self.run.journal.lock().go_on();
+        self.run.journal().go_on();
         let done = self.done();
         let record = self.record_of(name, done.clone(), Bytes::new());
         let stored = match self.store(record.clone(), Command::Record(record), Some(step)).await {
             Err(error) if error.kind() == ErrorKind::Conflict => {
                 self.record_failure(name, Checkpoint { failures: 1, ..done }, error.message()).await?
             }
-            stored => stored.inspect_err(|_| self.run.journal.lock().free(name))?,
+            stored => stored.inspect_err(|_| self.run.journal().free(name))?,
         };
         drop(work);
         self.crash_after(point)?;
@@ -209,7 +209,7 @@ impl Job {
     #[must_use]
     pub fn recall(&self, name: &str) -> Option<Bytes> {
         let now = self.now();
-        let mut journal = self.run.journal.lock();
+        let mut journal = self.run.journal();
         let stored = journal.get(name)?.clone();
         // A binding reads the result of each `once` in this way.
         journal.replay.acknowledge(Some(name));
@@ -233,7 +233,7 @@ impl Job {
         self.check_room(name, result.len())?;
         self.note_activity();
         let point = self.crash_before("remember", name)?;
-        self.run.journal.lock().replay.move_cursor(name, &result);
+        self.run.journal().replay.move_cursor(name, &result);
         let unordered = Checkpoint { among: UNORDERED.encode(), ..self.done() };
         let record = Record { replaces: true, ..self.record_of(name, unordered, result) };
         self.store(record.clone(), Command::Record(record), None).await?;
@@ -268,7 +268,7 @@ impl Job {
                 }
                 Ok(None) => {
                     let function = RunningFunction { call: call.keep(), retries };
-                    self.run.functions.lock().entry(name.into()).or_default().push(function);
+                    self.run.durable.functions.lock().entry(name.into()).or_default().push(function);
                     Ok(FunctionStart::Run)
                 }
                 Err(error) if Self::is_interruption(&error) => Err(self.raise_cancel(call, name).await),
@@ -287,7 +287,7 @@ impl Job {
         match self.known(name, ONCE)? {
             Some(stored) if !stored.checkpoint.is_pending() => return Ok(Some(stored)),
             Some(stored) => {
-                let is_spared = self.run.journal.lock().is_spared(name);
+                let is_spared = self.run.journal().is_spared(name);
                 self.until(&Wait {
                     is_retry_pause: true,
                     is_spared,
@@ -301,7 +301,7 @@ impl Job {
         self.until_placed().await;
         drop(placing);
         let _work = self.begin_step(name).await?;
-        let mut journal = self.run.journal.lock();
+        let mut journal = self.run.journal();
         journal.go_on();
         journal.replay.go_live();
         drop(journal);
@@ -310,7 +310,7 @@ impl Job {
 
     /// Released programs may use one name again to read its result, so only a test refuses that.
     fn check_first_use(&self, name: &str) -> Result<()> {
-        if self.run.journal.lock().reach(name) {
+        if self.run.journal().reach(name) {
             return Ok(());
         }
         if self.runner.pool.shared.engine.replays() {
@@ -329,7 +329,7 @@ impl Job {
 
     /// The call, the work and the retries of a function that has ended.
     fn take_function(&self, name: &str) -> Option<(OpenCall<'_>, Work, Option<u32>)> {
-        let mut functions = self.run.functions.lock();
+        let mut functions = self.run.durable.functions.lock();
         let namesakes = functions.get_mut(name)?;
         let RunningFunction { call, retries } = namesakes.pop()?;
         if namesakes.is_empty() {
@@ -341,14 +341,14 @@ impl Job {
     /// The caller of the function was cancelled.
     #[doc(hidden)]
     pub fn abandon_once(&self, name: &str) {
-        self.run.journal.lock().free(name);
+        self.run.journal().free(name);
         drop(self.take_function(name));
     }
 
     /// The handler fails with the error of this call, or with one that it has caused. So the next attempt makes the call anew.
     #[doc(hidden)]
     pub fn blame(&self, name: &str) {
-        self.run.journal.lock().replay.blame(name);
+        self.run.journal().replay.blame(name);
     }
 
     /// Stores how the function has ended, and decides what its caller does next.
@@ -395,7 +395,7 @@ impl Job {
 
     /// A function has had its effect, so it must not run again. If its result is too large, each run gets an error.
     async fn store_result(&self, call: &OpenCall<'_>, name: &str, result: Bytes) -> Result<Stored> {
-        self.run.rule_facts.note_result();
+        self.run.durable.rule_facts.note_result();
         self.crash_before("once", name)?;
         let too_large = self.runner.pool.shared.check_size("the result", &result).err();
         let refusal = too_large.map(|error| error.message().to_owned());
@@ -405,7 +405,7 @@ impl Job {
         let among = if self.run.task.is_resident() {
             UNORDERED.encode()
         } else {
-            self.run.journal.lock().replay.predict(call.state.id)
+            self.run.journal().replay.predict(call.state.id)
         };
         // Operators see how many tries it has taken.
         let failures = self.known(name, ONCE)?.map_or(0, |stored| stored.checkpoint.failures);
@@ -414,7 +414,7 @@ impl Job {
 
     /// Waits for the turn of an error that the handler gets.
     async fn raise(&self, call: OpenCall<'_>, name: &str, error: Delivery) -> Result<()> {
-        self.run.journal.lock().free(name);
+        self.run.journal().free(name);
         if self.records_errors() { call.end_in_order(error).await } else { Ok(()) }
     }
 }

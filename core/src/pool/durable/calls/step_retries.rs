@@ -65,7 +65,11 @@ impl Job {
     pub fn set_backoff(&self, name: &str, backoff: Option<(Duration, Duration)>) {
         if let Some((first, longest)) = backoff {
             self.note_exact_call();
-            self.run.backoffs.lock().insert(name.into(), (time::whole_ms(first), time::whole_ms(longest)));
+            self.run
+                .durable
+                .backoffs
+                .lock()
+                .insert(name.into(), (time::whole_ms(first), time::whole_ms(longest)));
         }
     }
 
@@ -73,7 +77,7 @@ impl Job {
     #[doc(hidden)]
     #[must_use]
     pub fn stored_error_detail(&self, name: &str) -> Option<Bytes> {
-        let journal = self.run.journal.lock();
+        let journal = self.run.journal();
         let checkpoint = &journal.get(name)?.checkpoint;
         let has_failed = checkpoint.state == CheckpointState::Failed && checkpoint.failures > 0;
         journal.replay.error_detail(name).filter(|detail| has_failed && !detail.is_empty())
@@ -88,7 +92,7 @@ impl Job {
         detail: Bytes,
         retries: u32,
     ) -> Result<NextAction> {
-        self.run.journal.lock().free(name);
+        self.run.journal().free(name);
         // A function that was stopped has not failed.
         self.check_open()?;
         let failures =
@@ -107,7 +111,7 @@ impl Job {
         };
         let stored = async {
             if !is_retried {
-                self.run.journal.lock().replay.log(Event::ErrorDetail((name.into(), detail)));
+                self.run.journal().replay.log(Event::ErrorDetail((name.into(), detail)));
                 self.store_events().await?;
             }
             self.record(name, failed, Bytes::new()).await?;
@@ -120,8 +124,11 @@ impl Job {
 
     fn pause_after(&self, name: &str, failures: u32) -> u64 {
         let of_task = self.run.options.retry();
-        let own =
-            self.run.backoffs.lock().get(name).map(|&(first, longest)| Retry { first, longest, ..of_task });
+        let own = self.run.durable.backoffs.lock().get(name).map(|&(first, longest)| Retry {
+            first,
+            longest,
+            ..of_task
+        });
         own.unwrap_or(of_task).pause(failures, time::random_u64())
     }
 }

@@ -113,14 +113,14 @@ impl Job {
         }
         self.note_exact_call();
         let mut names = (1..=MAX_CHECKPOINTS).map(|count| timeout_name(awaited, count));
-        let name = names.find(|name| !self.run.journal.lock().replay.has_begun(name)).unwrap_or_default();
+        let name = names.find(|name| !self.run.journal().replay.has_begun(name)).unwrap_or_default();
         Ok(self.first(&name, &[awaited], timeout).await?.is_some())
     }
 
     async fn record_winner(&self, name: &str, wait: &Wait, pending: Checkpoint) -> Result<Stored> {
         self.until(wait).await?;
         let _work = self.work(name)?;
-        let winner = || self.run.journal.lock().winner(wait, self.now()).cloned();
+        let winner = || self.run.journal().winner(wait, self.now()).cloned();
         if winner().is_none() {
             // An outcome may have come in time whose notice has not.
             self.refresh().await?;

@@ -10,10 +10,12 @@ use ponos_base::lease::Lease;
 use ponos_base::rt::{Tasks, set};
 use ponos_macros::boxed;
 use ponos_model::error::Result;
-use tokio::sync::{Semaphore, watch};
+use tokio::sync::watch;
 
+use super::Runner;
 use super::sharing::Sharing;
-use super::{Rounds, Runner, WAITING_HANDLERS_BYTES};
+use crate::pool::worker::hooks::DurableHooks;
+use crate::pool::worker::run::Run;
 use crate::pool::worker::run::SharedRun;
 use crate::pool::worker::{Handlers, Worker};
 use crate::pool::{Pool, WorkOptions};
@@ -29,11 +31,7 @@ pub(crate) struct Crew {
     pub(super) runners: OnceLock<Vec<Weak<Runner>>>,
     /// Absent if the pool has no parts.
     pub(in crate::pool::worker) sharing: Option<Sharing>,
-    /// The free memory for handlers that wait without a place, in bytes.
-    pub(crate) waiting_handlers: Semaphore,
-    /// The handlers that want their places back.
-    pub(crate) line_for_places: tokio::sync::Mutex<()>,
-    pub(crate) rounds: watch::Sender<Rounds>,
+    pub(crate) durable: <Run as DurableHooks>::WorkerState,
     living_runners: Mutex<usize>,
     ended: watch::Sender<bool>,
 }
@@ -58,9 +56,7 @@ impl Crew {
             tasks: Arc::new(Tasks::new().ok_or_else(|| pool.shared.closed())?),
             runners: OnceLock::new(),
             sharing,
-            waiting_handlers: Semaphore::new(WAITING_HANDLERS_BYTES),
-            line_for_places: tokio::sync::Mutex::default(),
-            rounds: watch::Sender::default(),
+            durable: Default::default(),
             living_runners: Mutex::new(members.len()),
             ended: watch::Sender::new(false),
         });

@@ -17,6 +17,7 @@ use ponos_pool_model::pool::why::listed;
 use ponos_pool_model::pool::{TaskId, keys, routes};
 
 use crate::pool::produce::{schedule, zones};
+use crate::pool::worker::hooks::ResidentHooks;
 use crate::pool::worker::runner::{Runner, State};
 
 /// How long a worker leaves the routes to the one that has changed the members.

@@ -3,6 +3,6 @@
 mod chores;
 mod dead_letters;
 mod losses;
-pub(super) mod observations;
+pub(crate) mod observations;
 mod report;
 mod retention;

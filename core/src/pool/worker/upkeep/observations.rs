@@ -33,7 +33,7 @@ impl Observations {
 }
 
 /// Whether a run has succeeded; nothing if its end says nothing about its handler.
-pub(in crate::pool::worker) fn verdict(task: &Task, outcome: &Outcome) -> Option<bool> {
+pub(crate) fn verdict(task: &Task, outcome: &Outcome) -> Option<bool> {
     match outcome {
         Outcome::Failed(_) | Outcome::GiveUp(_) => Some(false),
         Outcome::Postponed(_) | Outcome::Unstarted => None,

@@ -1,0 +1,144 @@
+//! The points at which a worker hands a run to durable functions.
+
+use std::sync::Arc;
+
+use ponos_model::call::{CancelLevel, Interrupt};
+use ponos_model::error::Result;
+use ponos_pool_model::pool::command::Command;
+use ponos_pool_model::pool::idleness::Branches;
+use ponos_pool_model::pool::journal::Journal;
+use ponos_pool_model::pool::keys::part;
+use ponos_pool_model::pool::task::Outcome;
+
+use super::branches;
+use super::state::{RunState, WorkerState};
+use crate::pool::worker::done::Done;
+use crate::pool::worker::execute::interrupted;
+use crate::pool::worker::hooks::{Change, Conclusion, DurableHooks};
+use crate::pool::worker::job::Job;
+use crate::pool::worker::run::Run;
+use crate::pool::worker::runner::Runner;
+
+impl DurableHooks for Run {
+    type RunState = RunState;
+    type WorkerState = WorkerState;
+
+    async fn load_journal(&self, runner: &Runner) -> Result<()> {
+        // A task may have signals before its first run.
+        if self.task.head.starts > 1 || !self.task.is_resident() {
+            let journal = Journal::new(runner.read_journal(&self.task).await?);
+            if journal.has_limits() {
+                self.hold_test_clock();
+            }
+            *self.journal() = journal;
+        }
+        Ok(())
+    }
+
+    async fn before_handler(self: &Arc<Self>, runner: &Arc<Runner>) -> Result<()> {
+        if runner.handlers.compensates(&self.task.spec.kind) && !self.task.is_resident() {
+            Box::pin(runner.write_part(self, part::COMPENSATES, "1".into())).await?;
+            // Its cancel comes as news.
+            Job::new(runner.clone(), self.clone()).start_following();
+        }
+        Ok(())
+    }
+
+    fn observe<T>(&self, handler: impl Future<Output = T>) -> impl Future<Output = T> {
+        branches::observe(self, handler)
+    }
+
+    async fn after_handler(
+        self: &Arc<Self>,
+        runner: &Arc<Runner>,
+        ended: &Result<Done, String>,
+    ) -> Option<Outcome> {
+        // A handler without its claim has got to its end in a branch that could not be seen.
+        if self.durable.stopped_at.get().is_none() && self.journal().suspension().is_some() {
+            Job::new(runner.clone(), self.clone()).note_activity();
+        }
+        if self.journal().has_parallel_compensations() {
+            runner.until_branches_end(self).await;
+        }
+        if self.close_journal() {
+            Box::pin(runner.until_functions_end(self)).await;
+        }
+        if self.control.borrow().writes > 0 {
+            self.until(|control| control.writes == 0).await;
+        }
+        runner.crash_before_end(self, ended);
+        self.journal().suspension().cloned()
+    }
+
+    async fn outcome_of_handler(&self, runner: &Runner, ended: Result<Done, String>) -> Outcome {
+        if let Some(outcome) = runner.outcome_of_compensation(self, &ended) {
+            return outcome;
+        }
+        let outcome = runner.outcome(self, ended, |error| self.journal().is_final(error));
+        runner.with_late_news(self, outcome).await
+    }
+
+    async fn conclude(&self, runner: &Runner, ended: Result<Outcome, Interrupt>) -> Conclusion {
+        runner.finish_crash(self).await;
+        let has_returned = ended.is_ok() && self.journal().suspension().is_none();
+        let decided = self.control.borrow().outcome.clone();
+        let is_decided = decided.is_some();
+        let outcome =
+            decided.unwrap_or_else(|| undecided_outcome(self, ended, runner.pool.shared.engine.now()));
+        if !is_decided && !matches!(outcome, Outcome::Done(_) | Outcome::Again(_) | Outcome::Unstarted) {
+            runner.close_event_log(self, &outcome, has_returned).await;
+        }
+        Conclusion { outcome, resets_failures: runner.resets_failures(self) }
+    }
+
+    fn tell_function(&self, change: Change) {
+        let wakers = &self.durable.wakers;
+        match change {
+            Change::Checkpoints => wakers.news.notify_one(),
+            Change::Drain => wakers.changed(),
+            Change::NextClaim => wakers.next_run.notify_one(),
+            Change::Cancel => cancel(self),
+            Change::Inbox => {}
+        }
+    }
+
+    fn until_claim_is_released(&self) -> impl Future<Output = ()> {
+        self.durable.wakers.release.notified()
+    }
+
+    fn is_waiting(&self) -> bool {
+        self.journal().idle_mark().is_some()
+    }
+
+    fn check_command(&self, command: &Command) -> Result<()> {
+        self.durable.crash.check_command(command)
+    }
+}
+
+/// A handler that only waits ends as if it was suspended. Any other is told to stop.
+fn cancel(run: &Run) {
+    let has_stopped =
+        run.stop_if(|journal| journal.idle_mark().is_some() && journal.stop(Outcome::Postponed(0)));
+    if !has_stopped {
+        run.durable.rule_facts.note_cancel();
+        run.call.tell(CancelLevel::Cancelled);
+    }
+}
+
+/// The outcome of a run that no step has ended.
+fn undecided_outcome(run: &Run, ended: Result<Outcome, Interrupt>, now: u64) -> Outcome {
+    let mut journal = run.journal();
+    // The time that a handler waits is not held against it.
+    let may_have_branches = !matches!(journal.branches(), Branches::Waiting(_));
+    if ended == Err(Interrupt::Grace) && may_have_branches && journal.idle_mark().is_some() {
+        journal.stop(Outcome::Postponed(0));
+    } else if matches!(ended, Err(Interrupt::TimeLimit | Interrupt::Grace)) {
+        journal.suspend(now);
+    }
+    if journal.has_stopped_branch() {
+        run.warn_of_stopped_branch();
+    }
+    let suspension = journal.suspension().cloned();
+    drop(journal);
+    suspension.unwrap_or_else(|| ended.unwrap_or_else(|interrupt| interrupted(run, interrupt)))
+}

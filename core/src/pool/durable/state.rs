@@ -1,0 +1,140 @@
+//! What durable functions keep for each run and each worker.
+
+use std::collections::BTreeMap;
+use std::convert::Infallible;
+use std::sync::OnceLock;
+
+use parking_lot::Mutex;
+use parking_lot::MutexGuard;
+use ponos_base::time::Instant;
+use ponos_pool_model::pool::journal::Journal;
+use ponos_pool_model::pool::mailbox::Envelope;
+use ponos_pool_model::pool::replay::CallId;
+use smol_str::SmolStr;
+use tokio::sync::Semaphore;
+use tokio::sync::{Notify, oneshot, watch};
+
+use super::crashes::CrashState;
+use super::exact_replay::RuleFacts;
+use super::journal_cache::JournalCache;
+use crate::pool::worker::run::Run;
+
+/// The memory for the waiting handlers of one worker.
+pub(super) const WAITING_HANDLERS_BYTES: usize = 128 << 20;
+
+/// The durable state of one run.
+#[derive(Default)]
+pub(crate) struct RunState {
+    pub(super) journal: Mutex<Journal>,
+    /// The functions of `once` that run, by name.
+    pub(super) functions: Mutex<BTreeMap<SmolStr, Vec<RunningFunction>>>,
+    /// The first and the longest pause of the functions that have their own, by name.
+    pub(super) backoffs: Mutex<BTreeMap<SmolStr, (u64, u64)>>,
+    /// The mailboxes that its handler has read, by name.
+    pub(super) mailboxes: Mutex<BTreeMap<SmolStr, MailboxCursor>>,
+    /// What tells each completed call of its turn. The call drops the inner sender when it has taken its end.
+    pub(super) turns: Mutex<BTreeMap<CallId, oneshot::Sender<oneshot::Sender<Infallible>>>>,
+    /// Held while events are on their way to the engine.
+    pub(super) event_writer: tokio::sync::Mutex<()>,
+    /// From when on a draining run begins steps again, because a function has not ended.
+    pub(super) nested_steps_from: OnceLock<Instant>,
+    /// When its handler was told of its suspension.
+    pub(super) stopped_at: OnceLock<Instant>,
+    pub(super) wakers: Wakers,
+    /// Set when the task has started that follows its waits.
+    pub(super) is_followed: OnceLock<()>,
+    pub(super) crash: CrashState,
+    pub(super) rule_facts: RuleFacts,
+}
+
+/// What the durable functions of one worker share.
+pub(crate) struct WorkerState {
+    /// The free memory for handlers that wait without a place, in bytes.
+    pub(super) waiting_handlers: Semaphore,
+    /// The handlers that want their places back.
+    pub(super) line_for_places: tokio::sync::Mutex<()>,
+    pub(super) rounds: watch::Sender<Rounds>,
+    /// By the number of the part.
+    pub(super) journals: Mutex<BTreeMap<usize, JournalCache>>,
+}
+
+impl Default for WorkerState {
+    fn default() -> Self {
+        Self {
+            waiting_handlers: Semaphore::new(WAITING_HANDLERS_BYTES),
+            line_for_places: tokio::sync::Mutex::default(),
+            rounds: watch::Sender::default(),
+            journals: Mutex::default(),
+        }
+    }
+}
+
+impl Run {
+    pub(super) fn journal(&self) -> MutexGuard<'_, Journal> {
+        self.durable.journal.lock()
+    }
+}
+
+/// The rounds of a worker's event loop: see `event_loop.rs`.
+#[derive(Default)]
+pub(super) struct Rounds {
+    pub(super) has_event_loop: bool,
+    /// Whether the language runs no clean-up of a suspended handler.
+    pub(super) never_unwinds: bool,
+    pub(super) wanted: u64,
+    pub(super) started: u64,
+    pub(super) finished: u64,
+}
+
+/// What is kept of an open call while its function runs in another language.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct CallState {
+    pub(super) id: CallId,
+    pub(super) began: Instant,
+}
+
+/// A function that has begun, and whose end is not reported yet.
+pub(super) struct RunningFunction {
+    pub(super) call: CallState,
+    pub(super) retries: Option<u32>,
+}
+
+/// How far a handler has read a mailbox of its task.
+#[derive(Default)]
+pub(super) struct MailboxCursor {
+    pub(super) taken: u64,
+    /// The last message, if it is a request without an answer.
+    pub(super) request: Option<Envelope>,
+}
+
+/// What wakes the tasks that follow the journal of a run.
+#[derive(Default)]
+pub(super) struct Wakers {
+    /// The engine has news about its checkpoints.
+    pub(super) news: Notify,
+    /// A wait of its handler may be over.
+    pub(super) outcomes: Notify,
+    /// Its handler may have become idle.
+    pub(super) idleness: Notify,
+    /// A function or a write of its handler has ended.
+    pub(super) work: Notify,
+    /// A call has begun, ended or got its outcome.
+    pub(super) order: Notify,
+    /// Its handler may need its place again, or not any more.
+    pub(super) place: Notify,
+    /// It has its place again.
+    pub(super) placed: Notify,
+    /// Its claim ends before its handler does.
+    pub(super) release: Notify,
+    /// This worker has claimed its task again.
+    pub(super) next_run: Notify,
+}
+
+impl Wakers {
+    /// The handler has done something.
+    pub(super) fn changed(&self) {
+        self.idleness.notify_one();
+        self.order.notify_one();
+        self.place.notify_one();
+    }
+}

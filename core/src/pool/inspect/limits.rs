@@ -1,0 +1,96 @@
+//! The limits of a pool, and the counts of the tasks that they apply to.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use ponos_macros::boxed;
+use ponos_model::error::{Error, Result};
+use ponos_pool_model::pool::keys;
+use ponos_pool_model::pool::limit::Limit;
+use ponos_pool_model::pool::records::Account;
+use ponos_pool_model::pool::store::Table;
+use ponos_pool_model::pool::why::LimitFacts;
+use ponos_pool_model::pool::wire::Wire;
+
+use crate::pool::Pool;
+use crate::pool::whose::Whose;
+
+/// How many tasks a tenant or a kind has.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Count {
+    /// The tenant or the kind.
+    pub whose: Whose,
+    /// How many tasks wait, including delayed tasks and retries.
+    pub waiting: u64,
+    /// How many run.
+    pub running: u64,
+}
+
+/// A limit or a pause that is set.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct LimitInfo {
+    /// What it applies to.
+    pub whose: Whose,
+    /// The limit as it was set.
+    pub limit: Limit,
+    /// Whether nothing may start: by [`Pool::pause`], or by the limit.
+    pub paused: bool,
+    /// How many waiting tasks it counts.
+    pub waiting: u64,
+    /// How many running tasks it counts.
+    pub running: u64,
+}
+
+impl Pool {
+    /// Returns all limits and pauses that are set, sorted.
+    ///
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips for some hundreds.
+    #[boxed]
+    pub async fn limits(&self) -> Result<Vec<LimitInfo>> {
+        let limits = async {
+            if let Some(whole) = self.parts() {
+                return whole.limits().await;
+            }
+            let (_pass, pause) = (self.shared.enter()?, keys::pause(""));
+            let name = |(row, _): (Bytes, Bytes)| Whose::of_key(row.strip_prefix(&pause[..]).unwrap_or(&row));
+            let names: BTreeSet<Whose> =
+                self.shared.table(Table::Limits).await?.into_iter().filter_map(name).collect();
+            let facts = self.shared.limit_facts(names.iter().map(Whose::key).collect()).await?;
+            let info = |(whose, LimitFacts { limit, paused, account, .. })| LimitInfo {
+                whose,
+                limit,
+                paused,
+                waiting: account.waiting,
+                running: account.running,
+            };
+            Ok(names.into_iter().zip(facts).map(info).collect())
+        };
+        limits.await.map_err(|error: Error| error.at("pool.limits", self.name()))
+    }
+
+    /// How many tasks each tenant and each kind has that has any.
+    ///
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: one round trip.
+    #[boxed]
+    pub async fn counts(&self) -> Result<Vec<Count>> {
+        let counts = async {
+            if let Some(whole) = self.parts() {
+                return whole.counts().await;
+            }
+            let _pass = self.shared.enter()?;
+            let count = |(key, account): (Bytes, Bytes)| {
+                let whose =
+                    Whose::of_key(&key).filter(|whose| matches!(whose, Whose::Tenant(_) | Whose::Kind(_)))?;
+                let Account { waiting, running, .. } = Account::decode(account)?;
+                (waiting + running > 0).then_some(Count { whose, waiting, running })
+            };
+            let mut counts: Vec<Count> =
+                self.shared.table(Table::Accounts).await?.into_iter().filter_map(count).collect();
+            counts.sort_by(|one, other| one.whose.cmp(&other.whose));
+            Ok(counts)
+        };
+        counts.await.map_err(|error: Error| error.at("pool.counts", self.name()))
+    }
+}
