@@ -38,10 +38,10 @@ mod whose;
 mod worker;
 
 pub use ponos_pool_model::pool::checkpoint::{CheckpointKind, CheckpointState};
-pub use ponos_pool_model::pool::cron::ClockChanges;
-pub use ponos_pool_model::pool::limit::{Limit, Rate};
+pub use ponos_pool_model::pool::control::limit::{Limit, Rate};
+pub use ponos_pool_model::pool::produce::cron::ClockChanges;
+pub use ponos_pool_model::pool::produce::schedule::{CatchUp, Overlap};
 pub use ponos_pool_model::pool::retry::{Retry, UsedUp};
-pub use ponos_pool_model::pool::schedule::{CatchUp, Overlap};
 pub use ponos_pool_model::pool::task::{Moves, Taken, Unique, While};
 
 pub use control::bulk::BulkResult;

@@ -6,11 +6,11 @@ use bytes::Bytes;
 use ponos_base::time;
 use ponos_model::error::{Error, Result};
 use ponos_model::name;
-use ponos_pool_model::pool::assign::SLOTS;
 use ponos_pool_model::pool::records::Settings;
 use ponos_pool_model::pool::retention::{Keep, Retention};
 use ponos_pool_model::pool::retry::{Retry, UsedUp};
 use ponos_pool_model::pool::task::{DEFAULT_GROUP, Moves, Options, Taken, Unique, While};
+use ponos_pool_model::pool::worker::assign::SLOTS;
 use ponos_pool_model::pool::{NEVER, SlotId};
 
 /// The longest name of a kind, key, tenant or id, in bytes.

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use ponos::model::pool::assign::slot_of;
+use ponos::model::pool::worker::assign::slot_of;
 use ponos::pool::{BatchOptions, Handlers, Job, Pool, Resident, TaskOptions, Worker};
 use ponos::{Error, Ponos, Result};
 use ponos_test_support::{RedisServer, real_time_bound, until};

@@ -9,45 +9,30 @@
 //! Times are milliseconds by the engine's clock. Only leases are measured by each worker's own monotonic clock.
 
 pub mod activity;
-pub mod archive;
-pub mod assign;
-pub mod attempts;
 pub mod checkpoint;
 pub mod command;
 mod constants;
-pub mod cron;
-pub mod error_pattern;
+pub mod control;
+pub mod durable;
 pub mod format2;
 pub mod history;
-pub mod idleness;
-pub mod journal;
+pub mod inspect;
 pub mod keys;
-pub mod limit;
-pub mod load;
-pub mod log;
 pub mod machine;
-pub mod mailbox;
-pub mod oldest;
-pub mod origin;
 mod pack;
 pub mod parts;
+pub mod produce;
 pub mod records;
-pub mod repair;
 pub mod repartition;
-pub mod replay;
 pub mod retention;
 pub mod retry;
-pub mod routes;
-pub mod schedule;
 pub mod schema;
 pub mod store;
-pub mod tally;
 pub mod task;
 #[cfg(any(test, feature = "testkit"))]
 pub mod traffic;
-pub mod why;
 pub mod wire;
-pub mod zone;
+pub mod worker;
 
 #[cfg(test)]
 mod tests;

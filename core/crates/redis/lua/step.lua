@@ -7,7 +7,7 @@
 local kinds = {}
 
 function kinds.ack(KEYS, ARGV)
---#include stream/ack.lua
+--#include stream/group/ack.lua
   return nil, function()
     commit()
     return 1

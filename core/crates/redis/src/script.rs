@@ -106,25 +106,25 @@ scripts! {
     /// Removes a stream.
     DESTROY_STREAM = Always Durable, "stream.destroy.lua";
     /// Removes groups that a destroyed stream has left.
-    SWEEP = Always Durable, "stream.sweep.lua";
+    SWEEP = Always Durable, "stream.group.sweep.lua";
     /// Removes a group.
-    DELETE_GROUP = Always Durable, "stream.delete_group.lua";
+    DELETE_GROUP = Always Durable, "stream.group.delete.lua";
     /// Changes a group from outside.
-    EDIT_GROUP = Always Durable, "stream.edit.lua";
+    EDIT_GROUP = Always Durable, "stream.group.edit.lua";
     /// Trims all events.
     PURGE = Always Durable, "stream.purge.lua";
     /// Gives consumers the counts that the server has lost.
-    RESTORE_LEASES = Always Volatile, "stream.restore_leases.lua";
+    RESTORE_LEASES = Always Volatile, "stream.group.restore_leases.lua";
     /// Says what the log of a stream holds.
     MEASURE = Always None, "stream.measure.lua";
     /// Does one step of the migration of a stream from format 1.
     MIGRATE = Roomy Durable, "stream.migrate.lua";
     /// Becomes a member of a group.
-    JOIN = Always Durable, "stream.join.lua";
+    JOIN = Always Durable, "stream.group.join.lua";
     /// Undoes that.
-    LEAVE = Always Volatile, "stream.leave.lua";
+    LEAVE = Always Volatile, "stream.group.leave.lua";
     /// Changes parts of a group.
-    GROUP = Always Durable, "stream.commit_group.lua";
+    GROUP = Always Durable, "stream.group.commit.lua";
     /// Applies commands to a pool, of which some add data.
     GROW_POOL = Roomy Durable, "pool.apply.lua";
     /// Applies other commands to a pool.

@@ -3,8 +3,8 @@
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_pool_model::pool::command::Command;
+use ponos_pool_model::pool::control::limit::Limit;
 use ponos_pool_model::pool::keys::{self};
-use ponos_pool_model::pool::limit::Limit;
 
 use crate::pool::Pool;
 use crate::pool::options::{check_group, check_name};

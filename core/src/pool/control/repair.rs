@@ -11,9 +11,9 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_pool_model::pool::TaskId;
 use ponos_pool_model::pool::command::{Command, Reattach, Resume};
-use ponos_pool_model::pool::origin::{Origin, Relation};
+use ponos_pool_model::pool::control::repair::Remedy;
+use ponos_pool_model::pool::produce::origin::{Origin, Relation};
 use ponos_pool_model::pool::records::{Cause, State, Task};
-use ponos_pool_model::pool::repair::Remedy;
 
 use super::resume_plan::{Child, Plan, ResumeOptions, ResumePlan};
 use crate::pool::shared::patience::Patience;

@@ -4,9 +4,9 @@ use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::command::{Add, Command};
+use ponos_pool_model::pool::inspect::why::listed;
 use ponos_pool_model::pool::records::{Hold, InBatch, Spec};
 use ponos_pool_model::pool::task::{self, Options};
-use ponos_pool_model::pool::why::listed;
 use ponos_pool_model::pool::wire::Wire;
 
 use super::repair::Repair;

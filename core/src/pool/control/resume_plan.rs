@@ -7,13 +7,13 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
 use ponos_pool_model::pool::TaskId;
 use ponos_pool_model::pool::checkpoint::{CANCEL_SIGNAL, Checkpoint, CheckpointState, awaited_by_timeout};
-use ponos_pool_model::pool::journal::Snapshot;
+use ponos_pool_model::pool::control::repair::{Diagnosis, Remedy, is_step};
+use ponos_pool_model::pool::durable::journal::Snapshot;
+use ponos_pool_model::pool::durable::mailbox::mailbox_of;
+use ponos_pool_model::pool::inspect::why::listed;
 use ponos_pool_model::pool::keys;
-use ponos_pool_model::pool::mailbox::mailbox_of;
 use ponos_pool_model::pool::records::{Cause, State, Task};
-use ponos_pool_model::pool::repair::{Diagnosis, Remedy, is_step};
 use ponos_pool_model::pool::task::Options;
-use ponos_pool_model::pool::why::listed;
 use smol_str::SmolStr;
 
 use crate::pool::shared::Shared;

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::task::{Context, Wake, Waker};
 
-use ponos_pool_model::pool::idleness::Branches;
+use ponos_pool_model::pool::durable::idleness::Branches;
 
 use crate::pool::worker::job::Job;
 use crate::pool::worker::run::Run;

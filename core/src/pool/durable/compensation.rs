@@ -6,9 +6,9 @@ use ponos_base::handler::first_line;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
 use ponos_pool_model::pool::checkpoint::{CANCEL_SIGNAL, EXPIRED, subject};
-use ponos_pool_model::pool::idleness::RUNNING_BRANCH_MS;
-use ponos_pool_model::pool::replay::PASS_OVER_MS;
-use ponos_pool_model::pool::replay::events::{CallEnd, Delivery, caught_name};
+use ponos_pool_model::pool::durable::idleness::RUNNING_BRANCH_MS;
+use ponos_pool_model::pool::durable::replay::PASS_OVER_MS;
+use ponos_pool_model::pool::durable::replay::events::{CallEnd, Delivery, caught_name};
 use ponos_pool_model::pool::task::Outcome;
 use smol_str::SmolStr;
 

@@ -17,8 +17,8 @@ use ponos_macros::boxed;
 use ponos_model::call::{PATIENCE, Stage};
 use ponos_model::error::Result;
 use ponos_pool_model::pool::command::{Command, Write};
+use ponos_pool_model::pool::inspect::log::LogEntry;
 use ponos_pool_model::pool::keys::part;
-use ponos_pool_model::pool::log::LogEntry;
 use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
 

@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use ponos_base::time;
 use ponos_macros::boxed;
-use ponos_pool_model::pool::replay::FailedAttempt;
-use ponos_pool_model::pool::why::WorkerFacts;
+use ponos_pool_model::pool::durable::replay::FailedAttempt;
+use ponos_pool_model::pool::inspect::why::WorkerFacts;
 
 use crate::pool::worker::job::Job;
 use crate::pool::worker::run::Run;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use ponos_model::call::{CancelLevel, Interrupt};
 use ponos_model::error::Result;
 use ponos_pool_model::pool::command::Command;
-use ponos_pool_model::pool::idleness::Branches;
-use ponos_pool_model::pool::journal::Journal;
+use ponos_pool_model::pool::durable::idleness::Branches;
+use ponos_pool_model::pool::durable::journal::Journal;
 use ponos_pool_model::pool::keys::part;
 use ponos_pool_model::pool::task::Outcome;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ponos_pool_model::pool::TaskId;
-use ponos_pool_model::pool::journal::Snapshot;
+use ponos_pool_model::pool::durable::journal::Snapshot;
 use ponos_pool_model::pool::records::Task;
 
 /// The size of a worker's cache of journals.

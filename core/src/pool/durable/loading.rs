@@ -8,10 +8,10 @@ use std::ops::RangeInclusive;
 
 use ponos_macros::boxed;
 use ponos_model::error::Result;
-use ponos_pool_model::pool::journal::Snapshot;
+use ponos_pool_model::pool::durable::journal::Snapshot;
+use ponos_pool_model::pool::durable::replay::events::Event;
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::Task;
-use ponos_pool_model::pool::replay::events::Event;
 use smol_str::SmolStr;
 
 use crate::pool::shared::checkpoints::count_of;

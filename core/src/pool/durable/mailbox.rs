@@ -8,7 +8,7 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_pool_model::pool::checkpoint::{MAX_BYTES, MAX_CHECKPOINTS};
 use ponos_pool_model::pool::command::{Add, Command, Notify, Reply, Signal};
-use ponos_pool_model::pool::mailbox::Envelope;
+use ponos_pool_model::pool::durable::mailbox::Envelope;
 use ponos_pool_model::pool::records::State;
 use ponos_pool_model::pool::task::Message;
 use ponos_pool_model::pool::wire::Wire;

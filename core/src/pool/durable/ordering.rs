@@ -10,8 +10,8 @@ use ponos_macros::boxed;
 use ponos_model::call::must_stop;
 use ponos_model::error::Result;
 use ponos_pool_model::pool::checkpoint::Stored;
-use ponos_pool_model::pool::replay::events::{CallEnd, Delivery, Event};
-use ponos_pool_model::pool::replay::{CallId, Next, PASS_OVER_MS};
+use ponos_pool_model::pool::durable::replay::events::{CallEnd, Delivery, Event};
+use ponos_pool_model::pool::durable::replay::{CallId, Next, PASS_OVER_MS};
 use smol_str::SmolStr;
 use tokio::sync::oneshot;
 

@@ -9,7 +9,7 @@ use ponos_pool_model::pool::checkpoint::{
     CANCEL_SIGNAL, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Stored,
 };
 use ponos_pool_model::pool::command::{Command, Reply, Signal};
-use ponos_pool_model::pool::mailbox::renumber;
+use ponos_pool_model::pool::durable::mailbox::renumber;
 use ponos_pool_model::pool::records;
 use ponos_pool_model::pool::task::Outcome;
 

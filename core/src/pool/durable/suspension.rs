@@ -7,7 +7,7 @@ use ponos_macros::boxed;
 use ponos_model::call::{Calls, CancelLevel};
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_pool_model::pool::NEVER;
-use ponos_pool_model::pool::journal::{Journal, Wait};
+use ponos_pool_model::pool::durable::journal::{Journal, Wait};
 use ponos_pool_model::pool::task::Outcome;
 
 use super::records::Work;

@@ -7,7 +7,7 @@ use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_model::map::value::Deadline;
 use ponos_pool_model::pool::activity::Place;
-use ponos_pool_model::pool::attempts::{Failure, place_part, with_errors};
+use ponos_pool_model::pool::inspect::attempts::{Failure, place_part, with_errors};
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::{self, Member, Process, State};
 use ponos_pool_model::pool::wire::Wire;

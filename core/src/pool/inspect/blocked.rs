@@ -6,9 +6,9 @@ use std::time::Duration;
 use ponos_macros::boxed;
 use ponos_model::error::{Result, quoted};
 use ponos_model::why::{WaitCause, Why};
+use ponos_pool_model::pool::inspect::why::{Facts, LimitFacts, why};
 use ponos_pool_model::pool::keys::{self, Class, Key};
 use ponos_pool_model::pool::records::{Line, State, Task};
-use ponos_pool_model::pool::why::{Facts, LimitFacts, why};
 use ponos_pool_model::pool::wire::Wire;
 
 use super::census::{Census, Cohort};

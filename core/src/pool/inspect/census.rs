@@ -11,12 +11,12 @@ use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_pool_model::pool::TaskId;
 use ponos_pool_model::pool::activity::Notes;
+use ponos_pool_model::pool::inspect::load::{Holders, Judged};
+use ponos_pool_model::pool::inspect::oldest::OldestSearch;
+use ponos_pool_model::pool::inspect::why::Facts;
 use ponos_pool_model::pool::keys::{self, Class, Fields, Key};
-use ponos_pool_model::pool::load::{Holders, Judged};
-use ponos_pool_model::pool::oldest::OldestSearch;
 use ponos_pool_model::pool::records::{Queue, State, Task};
 use ponos_pool_model::pool::task::is_shadow;
-use ponos_pool_model::pool::why::Facts;
 use ponos_pool_model::pool::wire::Wire;
 use smol_str::SmolStr;
 

@@ -5,7 +5,7 @@ use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_model::map::value::Deadline;
 use ponos_pool_model::pool::checkpoint::{CheckpointKind, CheckpointState, Stored};
-use ponos_pool_model::pool::mailbox::{Envelope, mailbox_of};
+use ponos_pool_model::pool::durable::mailbox::{Envelope, mailbox_of};
 use ponos_pool_model::pool::{NEVER, records};
 use smol_str::SmolStr;
 

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_model::map::value::Deadline;
-use ponos_pool_model::pool::error_pattern::error_pattern;
+use ponos_pool_model::pool::inspect::error_pattern::error_pattern;
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::{State, Task};
 use ponos_pool_model::pool::wire::Wire;

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
+use ponos_pool_model::pool::control::limit::Limit;
+use ponos_pool_model::pool::inspect::why::LimitFacts;
 use ponos_pool_model::pool::keys;
-use ponos_pool_model::pool::limit::Limit;
 use ponos_pool_model::pool::records::Account;
 use ponos_pool_model::pool::store::Table;
-use ponos_pool_model::pool::why::LimitFacts;
 use ponos_pool_model::pool::wire::Wire;
 
 use crate::pool::Pool;

@@ -3,8 +3,8 @@
 use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_model::map::value::Deadline;
+use ponos_pool_model::pool::inspect::log;
 use ponos_pool_model::pool::keys::{self, Fields, part};
-use ponos_pool_model::pool::log;
 
 use crate::pool::shared::task::Task;
 

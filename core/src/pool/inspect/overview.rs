@@ -6,10 +6,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
+use ponos_pool_model::pool::inspect::tally::Tally;
 use ponos_pool_model::pool::keys::{self, Key};
 use ponos_pool_model::pool::records::Account;
 use ponos_pool_model::pool::store::Table;
-use ponos_pool_model::pool::tally::Tally;
 use ponos_pool_model::pool::wire::Wire;
 
 use super::blocked::BlockedTasks;

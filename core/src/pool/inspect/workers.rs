@@ -4,9 +4,9 @@ use futures_util::future::try_join_all;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_model::map::value::Deadline;
-use ponos_pool_model::pool::routes;
+use ponos_pool_model::pool::inspect::why::WorkerFacts;
 use ponos_pool_model::pool::store::Table;
-use ponos_pool_model::pool::why::WorkerFacts;
+use ponos_pool_model::pool::worker::routes;
 
 use crate::pool::Pool;
 

@@ -14,12 +14,12 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_model::parts::Part;
 use ponos_pool_model::pool::command::Command;
+use ponos_pool_model::pool::inspect::why::LimitFacts;
 use ponos_pool_model::pool::keys::{self, Key};
 use ponos_pool_model::pool::parts::balance::{Reading, Survey, Writes};
 use ponos_pool_model::pool::parts::grant::Demand;
 use ponos_pool_model::pool::records::{Account, Spec};
 use ponos_pool_model::pool::store::Table;
-use ponos_pool_model::pool::why::LimitFacts;
 use ponos_pool_model::pool::wire::Wire;
 
 use super::{Parts, SLOW_PART, Whole};

@@ -8,11 +8,11 @@ use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_model::limits::PARTS;
-use ponos_pool_model::pool::assign::slot_of;
 use ponos_pool_model::pool::command::{Add, Claim, Command, OnTaken, Reply};
 use ponos_pool_model::pool::records::{OWN_ID, Routing, Spec};
 use ponos_pool_model::pool::retry::UsedUp;
 use ponos_pool_model::pool::task::{self, Template};
+use ponos_pool_model::pool::worker::assign::slot_of;
 use ponos_pool_model::pool::{NEVER, TaskId};
 use tracing::Instrument;
 

@@ -7,8 +7,8 @@ use jiff::Timestamp;
 use jiff::tz::{TimeZone, db};
 use ponos_engine::Engine;
 use ponos_model::error::{Error, Result, quoted};
-use ponos_pool_model::pool::schedule::Schedule;
-use ponos_pool_model::pool::zone::Zone;
+use ponos_pool_model::pool::produce::schedule::Schedule;
+use ponos_pool_model::pool::produce::zone::Zone;
 
 /// For how many seconds the changes of a zone are looked up: as far ahead as a cron expression is searched.
 const AHEAD: i64 = 42 * 366 * 86_400;

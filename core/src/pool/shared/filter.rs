@@ -2,7 +2,7 @@
 
 use ponos_macros::boxed;
 use ponos_model::error::Result;
-use ponos_pool_model::pool::error_pattern::error_pattern;
+use ponos_pool_model::pool::inspect::error_pattern::error_pattern;
 use ponos_pool_model::pool::keys;
 use ponos_pool_model::pool::records::{State, Task};
 use ponos_pool_model::pool::task::{Options, is_shadow};

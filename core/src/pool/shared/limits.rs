@@ -2,11 +2,11 @@
 
 use ponos_macros::boxed;
 use ponos_model::error::Result;
+use ponos_pool_model::pool::control::limit::Limit;
+use ponos_pool_model::pool::inspect::why::LimitFacts;
 use ponos_pool_model::pool::keys::{self, Key};
-use ponos_pool_model::pool::limit::Limit;
 use ponos_pool_model::pool::records::{Account, Bounds};
 use ponos_pool_model::pool::store::Table;
-use ponos_pool_model::pool::why::LimitFacts;
 use ponos_pool_model::pool::wire::Wire;
 
 use super::Shared;

@@ -7,8 +7,8 @@ use ponos_model::error::{ErrorKind, Result};
 use ponos_pool_model::pool::activity::Place;
 use ponos_pool_model::pool::command::{Command, Leave};
 use ponos_pool_model::pool::format2::OLD_WORKERS;
+use ponos_pool_model::pool::inspect::why::WorkerFacts;
 use ponos_pool_model::pool::records::{Member, Process, Session};
-use ponos_pool_model::pool::why::WorkerFacts;
 use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{WorkerId, keys};
 

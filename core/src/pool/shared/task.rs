@@ -5,7 +5,7 @@ use ponos_base::rt::Pass;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
 use ponos_pool_model::pool::TaskId;
-use ponos_pool_model::pool::archive::Archived;
+use ponos_pool_model::pool::inspect::archive::Archived;
 use ponos_pool_model::pool::keys::{self};
 use ponos_pool_model::pool::records::{self, State};
 use ponos_pool_model::pool::task::{self, Options, is_id};

@@ -10,10 +10,10 @@ use ponos_macros::boxed;
 use ponos_model::error::{ErrorKind, Result};
 use ponos_pool_model::pool::WorkerId;
 use ponos_pool_model::pool::command::Command;
+use ponos_pool_model::pool::inspect::why::WorkerFacts;
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::task::Outcome;
-use ponos_pool_model::pool::why::WorkerFacts;
 
 use super::run::Run;
 use super::runner::Runner;

@@ -10,10 +10,10 @@ use ponos_engine::pool::Topic;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_pool_model::pool::activity::Activity;
-use ponos_pool_model::pool::assign::{Candidate, balanced_id};
 use ponos_pool_model::pool::command::{Command, Leave};
 use ponos_pool_model::pool::records::{self, Member};
 use ponos_pool_model::pool::wire::Wire;
+use ponos_pool_model::pool::worker::assign::{Candidate, balanced_id};
 use ponos_pool_model::pool::{NEVER, WorkerId, keys};
 
 use super::runner::Runner;

@@ -192,7 +192,7 @@ impl Checkpoint {
         self.kind == CheckpointKind::Signal && self.state == CheckpointState::Done
     }
 
-    /// The place of a `once` in the [order](super::replay), unless the event log gives that number to another call.
+    /// The place of a `once` in the [order](super::durable::replay), unless the event log gives that number to another call.
     #[must_use]
     pub fn number(&self) -> Option<u64> {
         u64::decode(self.among.clone()).filter(|_| self.kind == CheckpointKind::Once)

@@ -468,7 +468,7 @@ structs! {
 
     /// See [`Command::Notify`].
     pub struct Notify {
-        /// The name of the mailbox, and the [`Envelope`](super::mailbox::Envelope).
+        /// The name of the mailbox, and the [`Envelope`](super::durable::mailbox::Envelope).
         pub signal: Signal,
         /// What adds the task if it does not exist, or nothing.
         pub start: Vec<Add>,

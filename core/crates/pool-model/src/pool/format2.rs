@@ -14,11 +14,11 @@ use bytes::Bytes;
 use smol_str::{SmolStr, format_smolstr};
 
 use super::command::{Import, Row};
+use super::control::limit::Limit;
 use super::keys::{self, Fields, Key, Timer};
-use super::limit::Limit;
 use super::pack::unpack;
+use super::produce::schedule::Schedule;
 use super::records::{Holder, Schedule as Record, Settings, Spec};
-use super::schedule::Schedule;
 use super::store::Table;
 use super::wire::Wire;
 use super::{NEVER, SlotId, TaskId, WorkerId};

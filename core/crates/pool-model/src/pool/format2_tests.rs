@@ -3,10 +3,10 @@
 use super::super::command::{Command, Open};
 use super::super::machine::apply;
 use super::super::records::{Cause, Hold, Routing, State};
-use super::super::schedule::{CatchUp, Overlap, Rule};
 use super::super::task::{Message, Moves, Options};
 use super::super::traffic::Traffic;
 use super::*;
+use crate::pool::produce::schedule::{CatchUp, Overlap, Rule};
 
 /// A record as the release 2aa90445 has written it. No two of its fields have the same value.
 fn saved(name: &str) -> Vec<u8> {
@@ -143,7 +143,7 @@ fn schedules_limits_and_assignments_are_kept() {
             (31, Some(32), 33, "5.last", 34)
         );
     }
-    let rate = Some(super::super::limit::Rate { count: 50, per: 51_000, burst: 52 });
+    let rate = Some(crate::pool::control::limit::Rate { count: 50, per: 51_000, burst: 52 });
     let limit = Limit { running: Some(53), rate, waiting: Some(54), paused: true, weight: 55 };
     assert_eq!(value(&pool, Table::Limits, &keys::tenant_limit("tenant")), limit.bounds());
     assert_eq!(value(&pool, Table::Records, &keys::assignment("tenant")), "large");

@@ -76,7 +76,7 @@ pub const EXTENSION: &[u8] = b"X";
 pub const AGE_CURSORS: &[u8] = b"G";
 /// The record with the retention of the kinds that have none of their own.
 pub const OTHER_RETENTION: &[u8] = b"g";
-/// The record of the [`Archive`](super::archive::Archive).
+/// The record of the [`Archive`](super::inspect::archive::Archive).
 pub const ARCHIVE: &[u8] = b"I";
 /// The record with the stamp up to which dead letters have got their tasks of `on_dead`. A pool without that option lacks it.
 pub const DEAD_CURSOR: &[u8] = b"V";
@@ -136,13 +136,13 @@ named! {
     key_limit = letter::KEY_LIMIT;
     /// The row that says that an operator has paused the limit with this name. It is apart from the limit, which each deploy sets.
     pause = letter::PAUSE;
-    /// The account, and the entry, with the [`Tally`](super::tally::Tally) of a kind.
+    /// The account, and the entry, with the [`Tally`](super::inspect::tally::Tally) of a kind.
     tally = letter::TALLY;
     /// The record that says up to which entry the tasks in a final state are on their [shelves](shelf).
     shelved = letter::SHELVED;
     /// The entry of a task that has the part [`STEP_FAILURE`](part::STEP_FAILURE).
     failing = letter::FAILING;
-    /// The record with the [`OnDead`](super::origin::OnDead) of a kind.
+    /// The record with the [`OnDead`](super::produce::origin::OnDead) of a kind.
     on_dead = letter::ON_DEAD;
     /// The record with the [`Ledger`](super::parts::grant::Ledger) of the limit with this name.
     ledger = letter::LEDGER;
@@ -150,7 +150,7 @@ named! {
     demand = letter::DEMAND;
 }
 
-/// The record of the [`Archived`](super::archive::Archived) task that has ended at this stamp.
+/// The record of the [`Archived`](super::inspect::archive::Archived) task that has ended at this stamp.
 #[must_use]
 pub fn archived(stamp: u64) -> Key {
     key(letter::ARCHIVED).number(stamp)
@@ -355,15 +355,15 @@ pub fn cancel_signal(task: &Task) -> Key {
 pub mod part {
     /// The error of the last failure.
     pub const ERROR: &[u8] = b"e";
-    /// The failed [attempts](crate::pool::attempts).
+    /// The failed [attempts](crate::pool::inspect::attempts).
     pub const FAILURES: &[u8] = b"f";
     /// The last progress.
     pub const PROGRESS: &[u8] = b"g";
-    /// With a [slot](crate::pool::attempts::place_part): the start at which a worker died, and its place.
+    /// With a [slot](crate::pool::inspect::attempts::place_part): the start at which a worker died, and its place.
     pub const PLACE: &[u8] = b"h";
-    /// The [log](crate::pool::log).
+    /// The [log](crate::pool::inspect::log).
     pub const LOG: &[u8] = b"l";
-    /// The [`DeadLetter`](crate::pool::origin::DeadLetter) for which the task was added.
+    /// The [`DeadLetter`](crate::pool::produce::origin::DeadLetter) for which the task was added.
     pub const DEAD_LETTER: &[u8] = b"o";
     /// What the following ones begin with.
     pub const TRANSIENT: &[u8] = b"t";
@@ -375,7 +375,7 @@ pub mod part {
     pub const CHECKPOINT: &[u8] = b"tr";
     /// With a name: the value of a checkpoint.
     pub const STEP: &[u8] = b"ts";
-    /// With the position of its first event, and a fence: a page of [events](crate::pool::replay::events). It sorts behind the checkpoints.
+    /// With the position of its first event, and a fence: a page of [events](crate::pool::durable::replay::events). It sorts behind the checkpoints.
     pub const EVENTS: &[u8] = b"tt";
     /// With a count of [news](crate::pool::checkpoint::Summary::news): the name of the checkpoint that has raised it to that.
     pub const NEWS: &[u8] = b"tn";

@@ -7,42 +7,28 @@
 //!
 //! Each file with rules has a twin with its name in `lua/pool`. A test compares their replies and stored bytes.
 
-mod add;
 mod archive;
-mod checkpoints;
-mod children;
-mod claim;
-mod compensation;
+mod control;
 mod counts;
 mod dead_letters;
+mod durable;
 mod ends;
-mod followers;
-mod fronts;
-mod grants;
 mod import;
-mod limits;
-mod mailbox;
-mod merge;
-mod moves;
-mod names;
-mod operator;
-mod prefetch;
-mod relocation;
+mod parts;
+mod produce;
 mod residents;
 mod retention;
-mod schedules;
 mod states;
 mod timers;
-mod turns;
-mod workers;
+mod worker;
 
 use bytes::Bytes;
 
 use self::counts::Counts;
 pub use self::ends::resident_pause;
-pub use self::merge::FEW_CLASSES;
-pub(super) use self::relocation::{adopt, wind_down};
+pub(super) use self::parts::relocation::{adopt, wind_down};
 pub use self::retention::TASKS_PER_SWEEP;
+pub use self::worker::merge::FEW_CLASSES;
 use super::command::{Add, Claim, Command, Notice, Open, Reply, Synced};
 use super::constants::{DEFAULT_ARCHIVE_BYTES, EFFORT_PER_STEP};
 use super::keys::{self, Fields, Key, Timer};

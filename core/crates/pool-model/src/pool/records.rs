@@ -538,7 +538,7 @@ structs! {
         pub signalled: bool,
     }
 
-    /// A schedule. Only clients read its plan, timing and template: see [`schedule`](super::schedule).
+    /// A schedule. Only clients read its plan, timing and template: see [`schedule`](super::produce::schedule).
     pub struct Schedule {
         /// The version of the program that has declared it.
         pub version: u32,

@@ -15,8 +15,8 @@ mod source;
 
 pub use self::refusal::Refusal;
 use self::source::Source;
-use super::archive::Archived;
 use super::command::Command;
+use super::inspect::archive::Archived;
 use super::parts::Directory;
 use super::records::{Header, Task};
 use super::store::MemoryStore;

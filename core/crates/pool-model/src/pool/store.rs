@@ -19,7 +19,7 @@ pub enum Table {
     Accounts,
     /// The [`Bounds`](super::records::Bounds) that users have set, and pauses.
     Limits,
-    /// Which worker has which keys: see [`routes`](super::routes).
+    /// Which worker has which keys: see [`routes`](super::worker::routes).
     Routes,
 }
 

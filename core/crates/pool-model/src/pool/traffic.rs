@@ -21,7 +21,8 @@ use super::records::{OWN_ID, Settings, Spec, State, Task};
 use super::retention::{Keep, Retention};
 use super::store::{MemoryStore, Store, Table};
 use super::wire::Wire;
-use super::{NEVER, TaskId, WorkerId, routes, task};
+use super::worker::routes;
+use super::{NEVER, TaskId, WorkerId, task};
 
 const SLOTS: u32 = 4;
 

@@ -1,4 +1,4 @@
--- The twin of `count` in the model's machine/limits.rs, and of the model's tally.rs. A call collects its changes, and adds them to
+-- The twin of `count` in the model's machine/control/limits.rs, and of the model's tally.rs. A call collects its changes, and adds them to
 -- the stored counts at its end, with one read for all.
 
 local function add_stored(each, stored)

@@ -30,38 +30,38 @@ local machine, commands = {}, {}
 --#module pool/store.lua
 --#module pool/records.lua
 --#module pool/states.lua
---#module pool/limits.lua
+--#module pool/control/limits.lua
 
 -- Lazy modules could capture these names, but each call would pay for that.
 --#export call pack read sub byte unpack pcall concat min max floor
 --#export RECORDS ACCOUNTS LIMITS ROUTES INDEX HEARTBEATS now stamp own_id_entry machine commands
 
 local lazy_modules = {
-  --#lazy pool/add.lua
+  --#lazy pool/produce/add.lua
   --#lazy pool/ends.lua
   --#lazy pool/counts.lua
-  --#lazy pool/turns.lua
-  --#lazy pool/workers.lua
-  --#lazy pool/claim.lua
-  --#lazy pool/fronts.lua
-  --#lazy pool/merge.lua
+  --#lazy pool/worker/turns.lua
+  --#lazy pool/worker/membership.lua
+  --#lazy pool/worker/claim.lua
+  --#lazy pool/worker/fronts.lua
+  --#lazy pool/worker/merge.lua
   --#lazy pool/timers.lua
-  --#lazy pool/attempts.lua
-  --#lazy pool/checkpoints.lua
-  --#lazy pool/children.lua
-  --#lazy pool/names.lua
-  --#lazy pool/followers.lua
+  --#lazy pool/inspect/attempts.lua
+  --#lazy pool/durable/checkpoints.lua
+  --#lazy pool/durable/children.lua
+  --#lazy pool/produce/names.lua
+  --#lazy pool/produce/followers.lua
   --#lazy pool/retention.lua
-  --#lazy pool/moves.lua
+  --#lazy pool/control/moves.lua
   --#lazy pool/residents.lua
-  --#lazy pool/schedules.lua
-  --#lazy pool/operator.lua
+  --#lazy pool/produce/schedules.lua
+  --#lazy pool/control/operator.lua
   --#lazy pool/import.lua
   --#lazy pool/archive.lua
-  --#lazy pool/compensation.lua
+  --#lazy pool/durable/compensation.lua
   --#lazy pool/dead_letters.lua
-  --#lazy pool/mailbox.lua
-  --#lazy pool/grants.lua
+  --#lazy pool/durable/mailbox.lua
+  --#lazy pool/parts/grants.lua
 }
 
 -- A function that is missing is in a module that has not run yet. The index has that module's position as one byte

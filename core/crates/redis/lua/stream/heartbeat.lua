@@ -8,7 +8,7 @@
 -- caller's own is none of them any more. For a stream that cannot be read it returns the refusal, and touches nothing of it.
 
 local now = tonumber(ARGV[2])
---#include stream/beat.lua
+--#include stream/group/heartbeat.lua
 local answer, here, streams = {}, tonumber(server_run), tonumber(ARGV[1])
 -- How many of a group's consumers are returned.
 local TOLD = 32

@@ -37,7 +37,7 @@ impl VersionedGroup {
         self.versions.get(&part).copied()
     }
 
-    /// The server has applied an acknowledgement by itself: see `lua/stream/ack.lua`.
+    /// The server has applied an acknowledgement by itself: see `lua/stream/group/ack.lua`.
     pub(crate) fn acked(&mut self, consumer: ConsumerId, request: &Request) -> Version {
         self.group.apply(consumer, request, 0);
         let version = self.versions.get_mut(&Part::Member(consumer))?;

@@ -16,7 +16,6 @@ use ponos_model::stream::log::{Item, KEEP_ALL, Retention, WhenBehind};
 use ponos_model::stream::record::{Draft, MAX_HEADER, MAX_HEADERS, MAX_KEY, Record};
 use ponos_model::stream::topic;
 use ponos_model::{format, name, parts};
-use ponos_pool_model::pool::assign::slot_of;
 use ponos_pool_model::pool::command::{Add, Command, Reply, Signal};
 use ponos_pool_model::pool::parts::Directory;
 use ponos_pool_model::pool::records::{OWN_ID, Routing, Settings, Spec};
@@ -24,6 +23,7 @@ use ponos_pool_model::pool::retry::Retry;
 use ponos_pool_model::pool::store::Table;
 use ponos_pool_model::pool::task::{Options, Taken, Template, Unique, While, is_id};
 use ponos_pool_model::pool::wire::Wire;
+use ponos_pool_model::pool::worker::assign::slot_of;
 use ponos_pool_model::pool::{NEVER, keys};
 
 use super::log::Stream;

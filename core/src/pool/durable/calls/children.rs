@@ -8,11 +8,11 @@ use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, start_name};
 use ponos_pool_model::pool::command::{Call, Claim, Command};
-use ponos_pool_model::pool::journal::Wait;
+use ponos_pool_model::pool::durable::journal::Wait;
+use ponos_pool_model::pool::durable::replay::events::Enqueued;
 use ponos_pool_model::pool::keys::{self, Fields, Key, part};
-use ponos_pool_model::pool::origin::{Origin, Relation};
+use ponos_pool_model::pool::produce::origin::{Origin, Relation};
 use ponos_pool_model::pool::records::State;
-use ponos_pool_model::pool::replay::events::Enqueued;
 use ponos_pool_model::pool::wire::Wire;
 
 use crate::pool::Pool;

@@ -3,7 +3,7 @@
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::keys::{self, Fields, part};
-use ponos_pool_model::pool::origin::DeadLetter;
+use ponos_pool_model::pool::produce::origin::DeadLetter;
 use ponos_pool_model::pool::records;
 use ponos_pool_model::pool::wire::Wire;
 

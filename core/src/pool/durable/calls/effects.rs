@@ -4,8 +4,8 @@ use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::command::{Command, Write};
+use ponos_pool_model::pool::inspect::log::{LONGEST_LINE, LogEntry};
 use ponos_pool_model::pool::keys::part;
-use ponos_pool_model::pool::log::{LONGEST_LINE, LogEntry};
 use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
 

@@ -6,8 +6,8 @@ use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
 use ponos_pool_model::pool::checkpoint::Restart;
+use ponos_pool_model::pool::durable::mailbox::{Envelope, checkpoint_name, mailbox_of};
 use ponos_pool_model::pool::keys::part;
-use ponos_pool_model::pool::mailbox::{Envelope, checkpoint_name, mailbox_of};
 use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
 

@@ -10,10 +10,10 @@ use ponos_model::error::{Error, ErrorKind, Result, excerpt};
 use ponos_model::hash;
 use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, CheckpointState, Stored, subject};
 use ponos_pool_model::pool::command::{Command, Record};
-use ponos_pool_model::pool::journal::Wait;
+use ponos_pool_model::pool::durable::journal::Wait;
+use ponos_pool_model::pool::durable::replay::UNORDERED;
+use ponos_pool_model::pool::durable::replay::events::{CallEnd, Delivery};
 use ponos_pool_model::pool::keys::{Fields, Key};
-use ponos_pool_model::pool::replay::UNORDERED;
-use ponos_pool_model::pool::replay::events::{CallEnd, Delivery};
 use ponos_pool_model::pool::wire::Wire;
 
 use crate::pool::durable::ordering::{OpenCall, error_end};

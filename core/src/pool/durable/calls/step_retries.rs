@@ -9,7 +9,7 @@ use ponos_base::time;
 use ponos_model::error::Result;
 use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, CheckpointState};
-use ponos_pool_model::pool::replay::events::Event;
+use ponos_pool_model::pool::durable::replay::events::Event;
 use ponos_pool_model::pool::retry::Retry;
 
 use super::once::{Function, FunctionEnd, NextAction};

@@ -10,7 +10,7 @@ use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::checkpoint::{
     Checkpoint, CheckpointKind, CheckpointState, MAX_CHECKPOINTS, Stored, timeout_name,
 };
-use ponos_pool_model::pool::journal::Wait;
+use ponos_pool_model::pool::durable::journal::Wait;
 use ponos_pool_model::pool::wire::Wire;
 use smol_str::SmolStr;
 

@@ -11,10 +11,11 @@ use ponos_base::time::settable::Busy;
 use ponos_macros::boxed;
 use ponos_model::error::{ErrorKind, Result};
 use ponos_pool_model::pool::command::{Command, Synced};
+use ponos_pool_model::pool::inspect::why::listed;
 use ponos_pool_model::pool::store::Table;
 use ponos_pool_model::pool::task::Outcome;
-use ponos_pool_model::pool::why::listed;
-use ponos_pool_model::pool::{TaskId, keys, routes};
+use ponos_pool_model::pool::worker::routes;
+use ponos_pool_model::pool::{TaskId, keys};
 
 use crate::pool::produce::{schedule, zones};
 use crate::pool::worker::hooks::ResidentHooks;

@@ -1,4 +1,4 @@
-//! Edits of a group from outside, by an operator. The Redis engine has a copy of these rules in `lua/stream/edit.lua`.
+//! Edits of a group from outside, by an operator. The Redis engine has a copy of these rules in `lua/stream/group/edit.lua`.
 //!
 //! Guarantees: an event stays in at most one place. Each edit that concerns consumers changes [`Control::version`], so they
 //! compare what they hold with the group.

@@ -6,8 +6,8 @@ use smol_str::SmolStr;
 
 use super::super::pack::{fields, lists, sparse, variants};
 use super::super::retry::Retry;
-use super::super::schedule::{CatchUp, Overlap, Rule};
 use super::super::task::{Moves, Unique};
+use crate::pool::produce::schedule::{CatchUp, Overlap, Rule};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Batch {

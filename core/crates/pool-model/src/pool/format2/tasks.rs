@@ -3,7 +3,6 @@
 use bytes::Bytes;
 use smol_str::format_smolstr;
 
-use super::super::assign::slot_of;
 use super::super::command::Import;
 use super::super::keys::{self, Fields, part};
 use super::super::pack::unpack;
@@ -16,6 +15,7 @@ use super::super::wire::Wire;
 use super::super::{NEVER, SlotId};
 use super::records::{self as old, Batch, Job, Letter};
 use super::{Cells, Migration, OLD_WORKERS};
+use crate::pool::worker::assign::slot_of;
 
 /// A task that waits for others.
 #[derive(Debug)]

@@ -1,17 +1,17 @@
-//! The [archive](super::super::archive) of finished tasks.
+//! The [archive](crate::pool::inspect::archive) of finished tasks.
 //!
 //! Guarantees: a shelf is above its limit only until the next timer. An entry has all that is needed to drop it, so nothing leaks
 //! when release 0.3.0 deletes a task.
 
 use bytes::Bytes;
 
-use super::super::archive::{Archive, Archived};
 use super::super::checkpoint::Summary;
 use super::super::constants::{ARCHIVED_CHECKPOINT_BYTES, ARCHIVED_TASK_BYTES, PAGE_ENTRIES};
 use super::super::keys::{self, Fields, Key, Timer, part};
 use super::super::records::{State, Task};
 use super::super::wire::Wire;
 use super::{DONE, Machine, Reply};
+use crate::pool::inspect::archive::{Archive, Archived};
 
 fn entry(task: &Task, archived: &Archived) -> Key {
     let id = if archived.is_workflow { &*task.id } else { "" };

@@ -6,9 +6,9 @@ use smol_str::SmolStr;
 
 use super::super::keys::{self, Key};
 use super::super::records::{Account, Task};
-use super::super::tally::Tally;
 use super::super::wire::Wire;
 use super::{Machine, Table};
+use crate::pool::inspect::tally::Tally;
 
 #[derive(Default)]
 pub(super) struct Counts {

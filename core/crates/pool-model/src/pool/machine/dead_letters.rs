@@ -9,10 +9,10 @@ use smol_str::{SmolStr, format_smolstr};
 use super::super::command::Add;
 use super::super::constants::{DEFAULT_CRASHES, PAGE_ENTRIES};
 use super::super::keys::{self, Fields, Timer, part};
-use super::super::origin::{DEAD_LETTER_INFIX, DeadLetter, OnDead, Origin, Relation};
 use super::super::records::{Spec, State, Task};
 use super::super::wire::Wire;
 use super::{DONE, Machine, Reply};
+use crate::pool::produce::origin::{DEAD_LETTER_INFIX, DeadLetter, OnDead, Origin, Relation};
 
 impl Machine<'_> {
     pub(super) fn set_on_dead(&mut self, kind: &str, follower: &SmolStr) -> Reply {

@@ -1,6 +1,6 @@
 //! Completion, cancellation and resumption of tasks.
 
-use super::super::attempts::{self, Failure};
+use super::super::WorkerId;
 use super::super::checkpoint::CANCELLED;
 use super::super::command::{End, Ending, Resume, Write};
 use super::super::constants::HEALTHY_RESIDENT_MS;
@@ -8,8 +8,9 @@ use super::super::keys::{self, Fields, part};
 use super::super::records::{Cause, Head, Hold, State, Task};
 use super::super::task::{is_shadow, shadow};
 use super::super::wire::Wire;
-use super::super::{WorkerId, log};
 use super::{CONFLICT, DONE, FENCED, Machine, NOT_FOUND, Notice, Reply};
+use crate::pool::inspect::attempts::{self, Failure};
+use crate::pool::inspect::log;
 
 impl Machine<'_> {
     pub(super) fn end_run(&mut self, end: &End, state: State) -> Reply {

@@ -5,12 +5,13 @@ use bytes::Bytes;
 use super::super::checkpoint::EXPIRED;
 use super::super::constants::PAGE_ENTRIES;
 use super::super::keys::{self, Class, Fields, Timer, part};
-use super::super::oldest::rank_offset;
 use super::super::records::{Cause, Line, Queue, Routing, State, Task};
 use super::super::task::is_shadow;
 use super::super::wire::Wire;
-use super::super::{TaskId, WorkerId, routes};
+use super::super::{TaskId, WorkerId};
 use super::{Machine, Notice, include};
+use crate::pool::inspect::oldest::rank_offset;
+use crate::pool::worker::routes;
 
 /// A task's place in a ready queue. Its wait counts from when it was due; the microseconds keep tasks of one moment in order.
 pub(super) fn rank(task: &Task) -> u64 {

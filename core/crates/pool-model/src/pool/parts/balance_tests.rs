@@ -7,7 +7,7 @@ use ponos_model::hash::mix;
 
 use super::balance::{Reading, Survey, Writes};
 use crate::pool::command::Grant;
-use crate::pool::limit::{Limit, Rate};
+use crate::pool::control::limit::{Limit, Rate};
 use crate::pool::records::Bounds;
 use crate::pool::wire::Wire;
 

@@ -8,7 +8,7 @@ use bytes::Bytes;
 
 use crate::pool::NEVER;
 use crate::pool::constants::{GRANT_MARK, MAX_ASK_DOUBLINGS, PACE_FIELD_BYTES};
-use crate::pool::limit::Limit;
+use crate::pool::control::limit::Limit;
 use crate::pool::records::Bounds;
 use crate::pool::wire::{Wire, structs};
 

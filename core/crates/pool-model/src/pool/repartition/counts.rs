@@ -3,11 +3,11 @@
 use super::source::Source;
 use crate::pool::NEVER;
 use crate::pool::activity::Notes;
-use crate::pool::archive::Archive;
 use crate::pool::constants::DEFAULT_ARCHIVE_BYTES;
+use crate::pool::inspect::archive::Archive;
+use crate::pool::inspect::tally::Tally;
 use crate::pool::keys::{self, Key};
 use crate::pool::store::{MemoryStore, Store, Table};
-use crate::pool::tally::Tally;
 use crate::pool::wire::Wire;
 
 /// To be called when the parts have their tasks.

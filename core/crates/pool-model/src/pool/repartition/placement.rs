@@ -10,8 +10,8 @@ use crate::pool::TaskId;
 use crate::pool::checkpoint::Checkpoint;
 use crate::pool::keys::{self, part};
 use crate::pool::parts::{Directory, Home};
+use crate::pool::produce::schedule::Schedule;
 use crate::pool::records::{self, InBatch, Task};
-use crate::pool::schedule::Schedule;
 use crate::pool::store::Store;
 use crate::pool::task::{LAST_OF_BATCH, split_id};
 

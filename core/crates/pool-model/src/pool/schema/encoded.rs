@@ -3,8 +3,8 @@
 use super::Value;
 use super::fields::{range, size};
 use crate::pool::command::{Reply, Synced};
+use crate::pool::inspect::tally::Tally;
 use crate::pool::records::{Account, Extension, Head, Inbox, Queue, Served};
-use crate::pool::tally::Tally;
 use crate::pool::wire::Wire;
 use crate::pool::{WorkerId, keys};
 

@@ -2,20 +2,20 @@
 
 use super::Value;
 use super::fields::{field, lengths_only, range, undecoded};
-use crate::pool::archive::{Archive, Archived};
-use crate::pool::attempts::Failure;
 use crate::pool::checkpoint::{Checkpoint, Restart, Seen, StepFailure, Summary};
 use crate::pool::command::{
     Accept, Add, Claim, Claimed, Command, Declare, End, Import, Leave, Open, Post, Receive, Record, Report,
     Resume, Row, Signal, Swept, Sync, Synced, Tick, Write,
 };
-use crate::pool::origin::{DeadLetter, OnDead, Origin};
+use crate::pool::inspect::archive::{Archive, Archived};
+use crate::pool::inspect::attempts::Failure;
+use crate::pool::inspect::tally::Tally;
 use crate::pool::parts::grant::{Demand, Pace};
+use crate::pool::produce::origin::{DeadLetter, OnDead, Origin};
 use crate::pool::records::{
     Account, AgeCursor, Bounds, Extension, Head, Header, Holder, Inbox, Line, Member, Merged, Queue,
     Retention, Schedule, Seat, Served, Session, Settings, Share, Spec,
 };
-use crate::pool::tally::Tally;
 use crate::pool::wire::Wire;
 use crate::pool::wire::layout::{BLOB, BYTE, NAME, U16, U32, U64, WORKER};
 

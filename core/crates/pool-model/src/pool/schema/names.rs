@@ -5,12 +5,14 @@ use ponos_model::suspect;
 use super::Value;
 use crate::pool::checkpoint::{self, CheckpointKind, CheckpointState};
 use crate::pool::command::{Command, Ending, Notice, OnTaken, Reply};
+use crate::pool::durable::mailbox;
+use crate::pool::inspect::log;
 use crate::pool::keys::{self, Timer, letter, merged, part};
-use crate::pool::origin::{self, Relation};
+use crate::pool::produce::origin::{self, Relation};
 use crate::pool::records::{self, Cause, Hold, InBatch, KeyLimit, Routing, State};
 use crate::pool::store::{self, Table};
 use crate::pool::wire::Wire;
-use crate::pool::{self, constants, format2, history, log, machine, mailbox, task};
+use crate::pool::{self, constants, format2, history, machine, task};
 
 /// Pairs of a constant's name and its value.
 macro_rules! by_name {

@@ -2,13 +2,14 @@
 
 use super::Value;
 use super::fields::{distance, lengths_only, range, size};
-use crate::pool::attempts::Failure;
+use crate::pool::WorkerId;
 use crate::pool::command::{Add, Claim, End, Open, Record};
 use crate::pool::history::KEPT_GENERATIONS;
+use crate::pool::inspect::attempts::Failure;
+use crate::pool::inspect::tally::Tally;
 use crate::pool::records::{Account, Head, Header, Line, Retention, Served, Session, Share};
-use crate::pool::tally::Tally;
 use crate::pool::wire::{Wire, layout};
-use crate::pool::{WorkerId, routes};
+use crate::pool::worker::routes;
 
 const TAG_BYTES: usize = size_of::<u8>();
 const NAME_LENGTH_BYTES: usize = size_of::<u16>();

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use super::super::archive::{Archive, Archived};
 use super::super::checkpoint::Checkpoint;
 use super::super::keys::{self, Class, Fields, Key, RESIDENT, limits_of, part};
 use super::super::records::{Account, Bounds, Header, Line, Queue, Session, State, Task};
 use super::super::store::{Store, Table};
-use super::super::tally::Tally;
 use super::super::task::is_shadow;
 use super::super::traffic::Traffic;
 use super::super::wire::Wire;
+use crate::pool::inspect::archive::{Archive, Archived};
+use crate::pool::inspect::tally::Tally;
 
 pub(super) fn tasks(pool: &Traffic) -> Vec<Task> {
     let heads = pool.store.tables[Table::Records as usize].keys().filter_map(|key| key.strip_prefix(b"j"));

@@ -4,7 +4,6 @@ use std::fmt::Write;
 
 use bytes::Bytes;
 
-use super::super::attempts::Failure;
 use super::super::command::OnTaken;
 use super::super::keys::{self, Timer, part};
 use super::super::records::{
@@ -12,11 +11,12 @@ use super::super::records::{
 };
 use super::super::records::{Routing, Served, Session, Settings, Spec, State, Task};
 use super::super::retention::{Keep, Retention};
-use super::super::routes;
-use super::super::schedule::{CatchUp, Extras, Overlap, Rule, Schedule};
-use super::super::tally::Tally;
 use super::super::task::{Message, Moves, Options, Template};
 use super::super::wire::Wire;
+use crate::pool::inspect::attempts::Failure;
+use crate::pool::inspect::tally::Tally;
+use crate::pool::produce::schedule::{CatchUp, Extras, Overlap, Rule, Schedule};
+use crate::pool::worker::routes;
 
 /// No two numbers or names of a record are the same, so that a swap shows.
 fn spec() -> Spec {

@@ -8,7 +8,6 @@ use smol_str::{SmolStr, format_smolstr};
 
 use super::super::command::{Add, Command, End, Ending, Open, Reply, Sync};
 use super::super::keys::{self, Key};
-use super::super::limit::Limit;
 use super::super::machine::apply;
 use super::super::records::{Extension, Header, Member, Routing, SUSPECTS, Served, Session, Spec, Task};
 use super::super::store::{MemoryStore, Store, Table};
@@ -16,6 +15,7 @@ use super::super::traffic::Traffic;
 use super::super::wire::Wire;
 use super::super::{BASE_FORMAT, FORMAT, WorkerId};
 use super::audit;
+use crate::pool::control::limit::Limit;
 
 /// A store that counts the reads of its index.
 struct Counting<'a>(&'a mut MemoryStore, &'a Cell<u64>);

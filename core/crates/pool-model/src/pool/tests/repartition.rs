@@ -6,17 +6,17 @@ use bytes::Bytes;
 
 use super::super::command::{Add, Command, Open};
 use super::super::keys::{self, Key, letter};
-use super::super::limit::Limit;
 use super::super::machine::{apply, wind_down};
 use super::super::parts::Directory;
 use super::super::records::{Bounds, Head, Header, OWN_ID, Routing, Spec, State};
 use super::super::repartition::{Refusal, Stores, repartition};
 use super::super::store::{MemoryStore, Store, Table};
-use super::super::tally::Tally;
 use super::super::task::is_shadow;
 use super::super::traffic::Traffic;
 use super::super::wire::Wire;
 use super::{audit, random};
+use crate::pool::control::limit::Limit;
+use crate::pool::inspect::tally::Tally;
 
 const NOW: u64 = 1_800_000_000_000;
 

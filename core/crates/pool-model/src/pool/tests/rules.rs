@@ -5,12 +5,12 @@ use bytes::Bytes;
 use super::super::checkpoint::Seen;
 use super::super::command::{Add, Claim, Command, End, Ending, Leave, Notice, Open, Reply, Signal, Sync};
 use super::super::keys;
-use super::super::limit::{Limit, Rate};
 use super::super::machine::{Applied, apply};
 use super::super::records::{Member, Routing, SUSPECTS, Served, Session, Settings, Spec, State};
 use super::super::traffic::Traffic;
 use super::super::wire::Wire;
 use super::super::{NEVER, WorkerId};
+use crate::pool::control::limit::{Limit, Rate};
 
 struct Pool(Traffic);
 

@@ -1,0 +1,183 @@
+//! Which calls of a handler that compensates get the error of its cancel.
+//!
+//! Guarantees: the cancel is raised once, in the call at which each branch stands, and every later run gets it in the same calls.
+//!
+//! A handler that has got another error may be compensating for that already, which only its end shows. Then the steps that the cancel
+//! has hit are *spared*: the next run makes them, and gets the cancel one call later.
+
+use std::collections::BTreeSet;
+
+use smol_str::SmolStr;
+
+use super::{Journal, Wait};
+use crate::pool::checkpoint::{CANCEL_SIGNAL, CANCELLED, Checkpoint, CheckpointKind, EXPIRED, start_name};
+use crate::pool::durable::replay::CallId;
+use crate::pool::durable::replay::events::Event;
+
+#[derive(Debug, Default)]
+pub(super) struct Cancel {
+    /// The calls that have yet to raise it in this run.
+    calls: BTreeSet<SmolStr>,
+    /// Whether all of them are known. Later calls are compensations.
+    is_decided: bool,
+    /// The calls that have raised it in this run.
+    raised: Vec<SmolStr>,
+    /// The calls whose errors the handler had got by then.
+    earlier_failures: Vec<SmolStr>,
+    /// The last call that it had begun by then.
+    last_call: CallId,
+    /// Whether it has made a call since.
+    has_reacted: bool,
+    spared: BTreeSet<SmolStr>,
+    cut_off: Option<SmolStr>,
+}
+
+impl Journal {
+    pub(super) fn load_cancel(&mut self) {
+        let Some(signal) = self.checkpoints.get(CANCEL_SIGNAL) else { return };
+        let cancel = &mut self.cancel;
+        for event in self.replay.events() {
+            match event {
+                Event::Interrupted((began, calls)) if *began == signal.checkpoint.began => {
+                    cancel.calls = calls.iter().cloned().collect();
+                    cancel.is_decided = true;
+                }
+                Event::Spared(()) => {
+                    cancel.spared.append(&mut cancel.calls);
+                    cancel.is_decided = false;
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Whether a cancel has come, and its calls are not decided yet.
+    #[must_use]
+    pub fn is_cancel_pending(&self) -> bool {
+        !self.cancel.is_decided && self.get(CANCEL_SIGNAL).is_some()
+    }
+
+    /// Whether this step runs in spite of the cancel.
+    #[must_use]
+    pub fn is_spared(&self, name: &str) -> bool {
+        self.cancel.spared.iter().any(|spared| spared == name || *spared == start_name(name))
+    }
+
+    /// Whether this wait gets the cancel.
+    #[must_use]
+    pub fn cancel_ends_wait(&self, wait: &Wait) -> bool {
+        let is_child = |name: &SmolStr| self.kind_of(name) == Some(CheckpointKind::Call);
+        let may_await_compensation = || !self.failed_calls().is_empty() && wait.names.iter().any(is_child);
+        self.is_cancel_pending() && !wait.is_spared && !may_await_compensation()
+    }
+
+    fn failed_calls(&self) -> Vec<SmolStr> {
+        self.all_failures.iter().chain(self.replay.failed_functions()).cloned().collect()
+    }
+
+    /// This call will raise the cancel.
+    pub fn interrupt(&mut self, name: &str) {
+        self.cancel.calls.insert(name.into());
+    }
+
+    /// Whether this call has to raise it.
+    #[must_use]
+    pub fn is_interrupted(&self, name: &str) -> bool {
+        self.cancel.calls.contains(name)
+    }
+
+    /// Whether a function or a write is under way. Calls that wait to raise the cancel count their work under its name.
+    #[must_use]
+    pub fn has_work_before_cancel(&self) -> bool {
+        self.working.iter().any(|name| name != CANCEL_SIGNAL) || self.replay.has_ready()
+    }
+
+    /// Decides which calls raise the cancel, unless that is done. Returns the children that have to be cancelled now.
+    pub fn decide_cancel(&mut self) -> Vec<SmolStr> {
+        let pending = self.get(CANCEL_SIGNAL).filter(|_| !self.cancel.is_decided);
+        let Some(began) = pending.map(|signal| signal.checkpoint.began) else { return Vec::new() };
+        self.cancel.is_decided = true;
+        self.replay.log(Event::Interrupted((began, self.cancel.calls.iter().cloned().collect())));
+        // Otherwise they may be compensations, and end with their parent.
+        if self.failed_calls().is_empty() {
+            self.unfinished_children().cloned().collect()
+        } else {
+            Vec::new()
+        }
+    }
+
+    /// The handler gets the cancel from this call.
+    pub fn raise_cancel(&mut self, name: &str) {
+        if self.cancel.raised.is_empty() {
+            self.cancel.earlier_failures = self.failed_calls();
+            self.cancel.last_call = self.replay.last_call();
+        }
+        self.cancel.calls.remove(name);
+        self.cancel.raised.push(name.into());
+    }
+
+    /// The handler begins a call, or adds a task.
+    pub const fn note_reaction(&mut self) {
+        self.cancel.has_reacted = !self.cancel.raised.is_empty();
+    }
+
+    /// Why the task ends, once a call of this run has told the handler.
+    #[must_use]
+    pub fn cancel_cause(&self) -> Option<&'static str> {
+        let signal = self.get(CANCEL_SIGNAL).filter(|_| !self.cancel.raised.is_empty())?;
+        Some(if signal.value == EXPIRED { EXPIRED } else { CANCELLED })
+    }
+
+    /// Whether several branches have got the cancel, or will.
+    #[must_use]
+    pub fn has_parallel_compensations(&self) -> bool {
+        !self.cancel.raised.is_empty() && self.cancel.raised.len() + self.cancel.calls.len() > 1
+    }
+
+    /// A call of a compensation that has not ended. A wait for a signal, or a sleep beyond `horizon`, has more likely lost a race.
+    #[must_use]
+    pub fn open_compensation(&self, horizon: u64) -> Option<&SmolStr> {
+        let is_work = |checkpoint: &Checkpoint| match checkpoint.kind {
+            CheckpointKind::Once | CheckpointKind::Call => true,
+            CheckpointKind::Sleep => checkpoint.due <= horizon,
+            CheckpointKind::First => {
+                checkpoint.candidates().iter().any(|name| self.kind_of(name) == Some(CheckpointKind::Call))
+            }
+            CheckpointKind::Signal => false,
+        };
+        self.replay
+            .open_after(self.cancel.last_call)
+            .find(|name| self.get(name).is_none_or(|stored| is_work(&stored.checkpoint)))
+    }
+
+    /// Notes that the run ends without this compensation.
+    pub fn cut_off(&mut self, compensation: Option<SmolStr>) {
+        self.cancel.cut_off = compensation;
+    }
+
+    /// A compensation that has not ended, because another branch has ended the handler.
+    #[must_use]
+    pub fn cut_compensation(&self) -> Option<&SmolStr> {
+        let abandoned = self.replay.last_abandoned().filter(|_| self.has_parallel_compensations());
+        abandoned
+            .filter(|name| self.cancel.has_reacted && !self.is_interrupted(name))
+            .or(self.cancel.cut_off.as_ref())
+    }
+
+    /// The handler has failed with this line. Spares the steps that the cancel has hit, if they may have been compensations: it has
+    /// made no call after them, or has gone on to fail with its earlier error. Returns whether it did.
+    pub fn spare_compensations(&mut self, error: &str) -> bool {
+        let Cancel { calls, raised, earlier_failures, has_reacted, .. } = &self.cancel;
+        let are_steps =
+            raised.iter().all(|name| self.kind_of(name).is_none_or(|kind| kind == CheckpointKind::Once));
+        let is_earlier_error = earlier_failures.iter().any(|name| self.replay.is_blamed(name, error));
+        if earlier_failures.is_empty() || !are_steps || (*has_reacted && !is_earlier_error) {
+            return false;
+        }
+        for name in raised.iter().chain(calls) {
+            self.replay.log(Event::Retried(name.clone()));
+        }
+        self.replay.log(Event::Spared(()));
+        true
+    }
+}

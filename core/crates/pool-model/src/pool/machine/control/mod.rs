@@ -1,0 +1,5 @@
+//! Limits, and the commands of an operator.
+
+pub(super) mod limits;
+pub(super) mod moves;
+pub(super) mod operator;

@@ -1,0 +1,6 @@
+//! The commands of durable functions.
+
+pub(super) mod checkpoints;
+pub(super) mod children;
+pub(super) mod compensation;
+pub(super) mod mailbox;

@@ -1,0 +1,4 @@
+//! Which worker has a key.
+
+pub mod assign;
+pub mod routes;

@@ -1,0 +1,126 @@
+-- The twin of the model's machine/worker/fronts.rs.
+
+-- The merged classes of this call by their numbers, and by class those that cover it.
+local by_number, covers = {}, {}
+
+function machine.merged_class(lane, serial)
+  by_number[serial] = by_number[serial] or class_by(pack('<Layout.MERGED_CLASS>', #lane, lane, <Mode.MERGED>, 0, serial))
+  return by_number[serial]
+end
+
+function machine.forget_covers() covers = {} end
+
+local function covering(class)
+  local found = covers[class]
+  if found then return found end
+  found = {}
+  covers[class] = found
+  if class.mode ~= <Mode.PLAIN> then return found end
+  if class.worker then
+    local own = machine.seat(class.worker)
+    found[1] = own and machine.merged_class(class.lane, own)
+    return found
+  end
+  local shares = get(machine.shares_key(class.group, class.kind)) or ''
+  for at = <Offset.BEHIND_U32>, #shares - <Size.SHARE> + 1, <Size.SHARE> do
+    local serial, lowest, highest = read('<Share>', shares, at)
+    if lowest <= class.version and class.version <= highest then report(found, machine.merged_class(class.lane, serial)) end
+  end
+  return found
+end
+
+function machine.seat(worker) return record('<Seat>', get(merged_key(<MergedKey.DIRECTORY>, '<MergedKey.SEAT>') .. worker)) end
+
+function machine.shares_key(group, kind)
+  return pack('<Layout.SHARES_KEY>', merged_key(<MergedKey.DIRECTORY>, '<MergedKey.SHARES>'), #group, group, kind)
+end
+
+local function fronts_key(merged, tenant) return pack('<Layout.FRONTS_PREFIX>', merged.prefix, '<MergedKey.FRONTS>', #tenant, tenant) end
+
+-- The entry of a front, and its prefix.
+local function front_entry(merged, class, tenant, rank, id)
+  local prefix = fronts_key(merged, tenant)
+  return pack('<Layout.FRONT_ENTRY>', prefix, rank, class.key, id), prefix
+end
+
+local function insert_front(merged, class, tenant, rank, id, resumed)
+  insert(front_entry(merged, class, tenant, rank, id))
+  local each = queue(merged, tenant)
+  if each.size > 0 then return end
+  each.size, each.held, each.is_changed = 1, 0, true
+  each.turn, each.used = resumed and resumed.turn or stamp(), resumed and resumed.used or 0
+  insert(turn_of(each), merged.turns, not resumed)
+  insert(each.key, UNREAD)
+end
+machine.insert_front = insert_front
+
+-- The rank and the id of the first task of a ready queue. Most queues of a large pool are empty, and their size says so.
+local function head_of(each)
+  if each.size > 0 then return first(each.key) end
+end
+
+function machine.before_queueing(each, rank, id)
+  local class, tenant = each.class, each.tenant
+  for _, merged in ipairs(covering(class)) do
+    include(touched, merged.key)
+    local lowest, before = head_of(each)
+    if not lowest or rank < lowest then
+      if lowest then remove(front_entry(merged, class, tenant, lowest, before)) end
+      insert_front(merged, class, tenant, rank, id)
+    end
+  end
+end
+
+function machine.after_unqueueing(each, rank, id)
+  local class, tenant = each.class, each.tenant
+  for _, merged in ipairs(covering(class)) do
+    remove(front_entry(merged, class, tenant, rank, id))
+    local lowest, next = head_of(each)
+    if lowest then insert_front(merged, class, tenant, lowest, next) end
+  end
+end
+
+function machine.resume_queue(merged, class)
+  local suspended = merged.prefix .. '<MergedKey.SUSPENDED>' .. class.key
+  local turn, tenant, entry = first(suspended)
+  if not turn then return end
+  local time = blocked(account('<Key.KIND_LIMIT>' .. class.kind))
+  if time then return hold('<Key.KIND_LIMIT>' .. class.kind, time, turn, merged.key .. class.key) end
+  remove(entry, suspended)
+  local each = queue(class, tenant)
+  local rank, id = head_of(each)
+  if rank then insert_front(merged, class, tenant, rank, id, each) end
+  if first(suspended) then insert(merged.resuming .. number(stamp()) .. class.key, merged.resuming, true) end
+end
+
+local function suspend(merged, class, tenant)
+  local suspended = merged.prefix .. '<MergedKey.SUSPENDED>' .. class.key
+  local is_first = not first(suspended)
+  insert(suspended .. number(queue(class, tenant).turn or 0) .. tenant, suspended)
+  if is_first then machine.resume_queue(merged, class) end
+end
+
+-- The rank, the id and the class of a tenant's next task in a merged class.
+function machine.next_task(merged, tenant)
+  if queue(merged, tenant).size == 0 then return end
+  local fronts = fronts_key(merged, tenant)
+  while true do
+    local rank, rest, entry = first(fronts)
+    if not rank then return end
+    local class, behind = parse_class(rest, 1)
+    class.account = class.account or account('<Key.KIND_LIMIT>' .. class.kind)
+    if not blocked(class.account) then return rank, sub(rest, behind), class end
+    effort = effort - <EFFORT_PER_HELD_QUEUE>
+    remove(entry, fronts)
+    suspend(merged, class, tenant)
+  end
+end
+
+function machine.resume_next(merged)
+  local _, class, entry = first(merged.resuming)
+  if not class then return false end
+  effort = effort - <EFFORT_PER_HELD_QUEUE>
+  remove(entry, merged.resuming)
+  machine.resume_queue(merged, class_by(class))
+  return true
+end

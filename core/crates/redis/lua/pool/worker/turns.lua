@@ -1,0 +1,50 @@
+-- The twin of the model's machine/worker/turns.rs.
+
+local function blocking(class)
+  if account('<Key.POOL>').paused then return '<Key.POOL>', <NEVER> end
+  if class.mode == <Mode.MERGED> then return end
+  class.account = class.account or account('<Key.KIND_LIMIT>' .. class.kind)
+  local time = blocked(class.account)
+  return time and class.account.name, time
+end
+
+function machine.front(class)
+  while true do
+    local turn, tenant, entry = first(class.turns)
+    if turn then
+      local limit, time = blocking(class)
+      local is_grant = limit and byte(account(limit).limit or '', -1) == <GRANT_MARK>
+      if is_grant and blocked(account('<Key.TENANT_LIMIT>' .. tenant)) then limit = nil end
+      if limit then return hold(limit, time, turn, class.key) end
+      if effort <= 0 then return turn, tenant end
+      time = blocked(account('<Key.TENANT_LIMIT>' .. tenant))
+      if not time and (class.mode ~= <Mode.MERGED> or machine.next_task(class, tenant)) then return turn, tenant end
+      effort = effort - <EFFORT_PER_HELD_QUEUE>
+      remove(entry, class.turns)
+      local each = queue(class, tenant)
+      each.is_changed = true
+      if time and each.size > 0 then
+        each.held = 1
+        hold('<Key.TENANT_LIMIT>' .. tenant, time, turn, class.key)
+      else
+        each.size = 0
+        remove(each.key, UNREAD)
+      end
+    elseif class.mode ~= <Mode.MERGED> or not machine.resume_next(class) then
+      return
+    elseif effort <= 0 then
+      return 0, ''
+    end
+  end
+end
+
+function machine.use_turn(class, tenant)
+  local each = queue(class, tenant)
+  if each.size == 0 or each.held == 1 then return end
+  local bounds = account('<Key.TENANT_LIMIT>' .. tenant).bounds
+  each.used, each.is_changed = each.used + 1, true
+  if each.used < (bounds and bounds.share or 1) then return end
+  remove(turn_of(each), class.turns)
+  each.turn, each.used = stamp(), 0
+  insert(turn_of(each), class.turns, true)
+end

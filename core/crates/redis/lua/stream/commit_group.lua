@@ -1,5 +1,0 @@
--- Changes parts of a group.
-
---#include stream/group.lua
-commit()
-return { 1 }

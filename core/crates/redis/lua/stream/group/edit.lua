@@ -1,0 +1,110 @@
+-- Edits a group, by the rules of model/stream/group/edit.rs. It is no compare-and-swap, which busy consumers would always win.
+-- Every part gets a new version, so no consumer changes the group before it has seen the edit.
+--
+-- KEYS: info, the group, its consumers. ARGV: channel, name, the generation that the numbers are of or 0, a version, the kind of
+-- edit, and its arguments. Returns 1; 0 if its condition does not hold; -1 if the group is gone.
+-- Fields beside those of join.lua: 'e' (version of the last edit), 'f' (former settings), 'p' (paused), 'h' (samples), and from
+-- release 0.2.0 'x' and a slot (an error).
+
+local info, group, leases, version, kind = KEYS[1], KEYS[2], KEYS[3], ARGV[4], ARGV[5]
+local meta = redis.call('HGET', info, '')
+if not meta then return -1 end
+--#include stream/head.lua
+local refusal = check_stream(meta)
+if refusal then return redis.error_reply(refusal) end
+local generation, last, _, cut, _, _, _, _, life = struct.unpack('>I8I8I8I8I8I8I8I8I8', meta)
+if tonumber(redis.call('HGET', group, 'g') or 0) ~= life then return -1 end
+if ARGV[3] ~= '0' and tonumber(ARGV[3]) ~= generation then return 0 end
+if kind == 'samples' then
+  redis.call('HSET', group, 'h', ARGV[6])
+  return 1
+end
+
+-- The parts without their versions, by their fields. records/group.rs of the store has their layout.
+local stored, fields, parts = redis.call('HGETALL', group), {}, {}
+for at = 1, #stored, 2 do
+  if string.find(stored[at], '^[lm]') then fields[#fields + 1], parts[stored[at]] = stored[at], string.sub(stored[at + 1], 9) end
+end
+local function is_lane(field) return string.sub(field, 1, 1) == 'l' end
+local WAITING, RUN, NUMBER_WAITING = 20, 28, 17
+
+-- Calls `visit` for each run of pending events: its field, first and last event, and where it and the count of its list are.
+local function each_run(visit)
+  for _, field in ipairs(fields) do
+    local part, at, size, lists = parts[field], NUMBER_WAITING, WAITING, 1
+    if not is_lane(field) then at, size, lists = 5, RUN, part and struct.unpack('>I2', part) or 0 end
+    for _ = 1, lists do
+      local count = struct.unpack('>I4', part, at)
+      for run = at + 4, at + count * size, size do
+        local first, final = struct.unpack('>I8I8', part, run)
+        visit(field, first, size == RUN and final or first, run, at)
+      end
+      at = at + 4 + count * size + 2
+    end
+  end
+end
+
+-- Replaces `removed` entries of a list, from the byte `at` on, by those in `added`.
+local function splice(field, count_at, at, removed, added)
+  local part, size = parts[field], is_lane(field) and WAITING or RUN
+  local count = struct.pack('>I4', struct.unpack('>I4', part, count_at) - removed + #added)
+  local before = string.sub(part, 1, count_at - 1) .. count .. string.sub(part, count_at + 4, at - 1)
+  parts[field] = before .. table.concat(added) .. string.sub(part, at + removed * size)
+end
+
+local function skip(seq)
+  local was_pending = false
+  each_run(function(field, first, final, at, count_at)
+    if seq < first or seq > final then return end
+    local rest, held = {}, string.sub(parts[field], at + 16, at + RUN - 1)
+    if first < seq then rest[1] = struct.pack('>I8I8', first, seq - 1) .. held end
+    if seq < final then rest[#rest + 1] = struct.pack('>I8I8', seq + 1, final) .. held end
+    splice(field, count_at, at, 1, rest)
+    was_pending = true
+  end)
+  return was_pending
+end
+
+local function requeue()
+  local is_pending, added = {}, {}
+  each_run(function(_, first, final)
+    for seq = first, math.min(final, last) do is_pending[seq] = true end
+  end)
+  for at = 6, #ARGV, 2 do
+    local field, seq = ARGV[at], tonumber(ARGV[at + 1])
+    if seq < cut then return false end
+    if parts[field] and not is_pending[seq] and seq <= struct.unpack('>I8', parts[field]) then
+      added[field], is_pending[seq] = added[field] or {}, true
+      table.insert(added[field], struct.pack('>I8I4I8', seq, 0, 0))
+    end
+  end
+  for field, entries in pairs(added) do splice(field, NUMBER_WAITING, NUMBER_WAITING + 4, 0, entries) end
+  return true
+end
+
+if kind == 'settings' and redis.call('HGET', group, 'o') ~= ARGV[6] then return 0 end
+if kind == 'skip' and not skip(tonumber(ARGV[6])) then return 0 end
+if kind == 'requeue' and not requeue() then return 0 end
+if kind == 'seek' then
+  local lane = struct.pack('>I8I8I4', math.min(math.max(tonumber(ARGV[6]), cut - 1), last), 0, 0)
+  for _, field in ipairs(fields) do parts[field] = is_lane(field) and lane end
+end
+local floor = last
+each_run(function(_, first) floor = math.min(floor, first - 1) end)
+
+if kind == 'settings' then redis.call('HSET', group, 'o', ARGV[7], 'f', ARGV[8]) end
+if kind == 'pause' then redis.call('HSET', group, 'p', ARGV[6]) end
+for _, field in ipairs(fields) do
+  if is_lane(field) then floor = math.min(floor, (struct.unpack('>I8', parts[field]))) end
+  if parts[field] then
+    redis.call('HSET', group, field, version .. parts[field])
+  else
+    redis.call('HDEL', group, field)
+    redis.call('ZREM', leases, string.sub(field, 2))
+  end
+end
+redis.call('HSET', group, 'e', version)
+redis.call('HSET', info, ARGV[2], string.format('%d', floor))
+--#include stream/group/change.lua
+tell_change(leases, ARGV[1], ARGV[2])
+return 1
