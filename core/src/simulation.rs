@@ -6,7 +6,7 @@ pub use ponos_base::time::simulated::{Entered, enter};
 use ponos_base::url::{OpenOptions, Settings};
 use ponos_model::error::Result;
 use ponos_redis::Redis;
-pub use ponos_redis::connection::dial::{Dial, Dialing, Socket};
+pub use ponos_redis::connection::socket::dial::{Dial, Dialing, Socket};
 
 use crate::client::Ponos;
 

@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
+use ponos::model::ring::commands::stateful::Mode;
 use ponos::model::ring::message::Loss;
 use ponos::model::ring::peer::Rules;
-use ponos::model::ring::stateful::Mode;
 use ponos_sim::ring::case::{Applications, Beginning, Case, case};
 use ponos_sim::ring::fault::Fault;
 use ponos_sim::ring::history::{Act, BOUND, Call, Way};

@@ -19,7 +19,7 @@ use tokio::sync::{Notify, oneshot, watch};
 
 use super::acks::{AckKind, PendingAck};
 use super::event::{Event, Item};
-use super::metrics::GroupMeters;
+use super::inspect::metrics::GroupMeters;
 
 /// The number of a membership has the index of its part from this bit on, so that a ticket leads to its sink.
 const PART_SHIFT_BITS: u32 = 56;

@@ -24,8 +24,8 @@ use ponos_model::stream::log::KEEP_ALL;
 use ponos_model::stream::record::EventId;
 use ponos_store::object::{Kind, Object};
 
+use super::inspect::metrics::StreamMeters;
 use super::local::LocalStream;
-use super::metrics::StreamMeters;
 use super::{DirectoryLink, PartSet};
 use crate::expiry::PolicyTracker;
 use crate::handle::{ClientContext, Handle};

@@ -1,7 +1,7 @@
 //! Failovers and slot moves, step by step. One has to end before the next begins.
 
 use bytes::Bytes;
-use ponos::model::ring::placement::slot;
+use ponos::model::ring::membership::placement::slot;
 use ponos::model::topology::Slot;
 
 use super::{Deployment, Node};

@@ -6,7 +6,7 @@ mod changes;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use ponos::model::ring::placement::slot;
+use ponos::model::ring::membership::placement::slot;
 
 use crate::redis::{Layout, Server, Settings, Write};
 use crate::topology::{SENTINELS, SHARDS, Topology};

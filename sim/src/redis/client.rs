@@ -1,7 +1,7 @@
 //! Connections: logging in, the two versions of the protocol, channels, and the way to scripts.
 
 use bytes::{Bytes, BytesMut};
-use ponos::model::ring::placement;
+use ponos::model::ring::membership::placement;
 
 use super::access::Lacks;
 use super::commands::Run;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use ponos::model::ring::placement::slot;
+use ponos::model::ring::membership::placement::slot;
 use ponos::model::topology::Slot;
 
 use super::commands::{Answer, Call, Run};

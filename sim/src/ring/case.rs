@@ -1,6 +1,6 @@
 //! A case: how large a ring is and what goes wrong, as data that one seed makes.
 
-use ponos::model::ring::layout::Sizes;
+use ponos::model::ring::membership::layout::Sizes;
 use ponos::model::ring::message::Loss;
 use ponos::model::ring::peer::Rules;
 use ponos_test_support::Chance;

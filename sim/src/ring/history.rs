@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use ponos::model::ring::layout::Layout;
-use ponos::model::ring::stamp::Version;
-use ponos::model::ring::view::{View, ViewId};
+use ponos::model::ring::data::stamp::Version;
+use ponos::model::ring::membership::layout::Layout;
+use ponos::model::ring::membership::view::{View, ViewId};
 use ponos::model::ring::{PartitionId, PeerId};
 
 use super::mail::Correspondence;

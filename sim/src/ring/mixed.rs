@@ -4,11 +4,11 @@
 //! runner, and the first one wakes up with a call that has returned.
 
 use bytes::Bytes;
+use ponos_ring_model::commands::stateful::{Apply, State, Step};
+use ponos_ring_model::data::record::Key;
+use ponos_ring_model::membership::quorum::Level;
 use ponos_ring_model::peer::Input;
-use ponos_ring_model::quorum::Level;
-use ponos_ring_model::record::Key;
 use ponos_ring_model::request::{Op, Options};
-use ponos_ring_model::stateful::{Apply, State, Step};
 
 use super::fault::Fault;
 use super::world::{Event, World};

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use ponos::model::ring::PeerId;
-use ponos::model::ring::quorum::{Level, Owners};
+use ponos::model::ring::membership::quorum::{Level, Owners};
 
 use super::player::name;
 use super::world::World;

@@ -5,15 +5,15 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use ponos::model::map::op::{self, Condition};
 use ponos::model::ring::PeerId;
-use ponos::model::ring::change::Change;
-use ponos::model::ring::page::{Page, Wanted};
+use ponos::model::ring::data::change::Change;
+use ponos::model::ring::data::page::{Page, Wanted};
+use ponos::model::ring::data::record::{Key, Record};
+use ponos::model::ring::data::siblings::{Edit, Siblings};
+use ponos::model::ring::data::stamp::{Stamp, Version};
+use ponos::model::ring::membership::placement::partition;
+use ponos::model::ring::membership::quorum::Level;
 use ponos::model::ring::peer::Input;
-use ponos::model::ring::placement::partition;
-use ponos::model::ring::quorum::Level;
-use ponos::model::ring::record::{Key, Record};
 use ponos::model::ring::request::{Done, Op, Options, Unmet, Why};
-use ponos::model::ring::siblings::{Edit, Siblings};
-use ponos::model::ring::stamp::{Stamp, Version};
 use ponos_test_support::Chance;
 
 use super::history::{

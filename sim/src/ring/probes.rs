@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ponos::model::hash::stable;
+use ponos::model::ring::data::stamp::Version;
+use ponos::model::ring::data::store::{LEAVES, Partition, leaf};
+use ponos::model::ring::membership::view::ViewId;
 use ponos::model::ring::peer::Peer;
-use ponos::model::ring::stamp::Version;
-use ponos::model::ring::store::{LEAVES, Partition, leaf};
-use ponos::model::ring::view::ViewId;
 use ponos::model::ring::{PartitionId, PeerId};
 
 use super::history::{BESIDE, SIBLING_KEYS, Way};

@@ -1,16 +1,16 @@
 //! Moments that are too short for random faults to hit. Each test is a [`Script`] for the simulated world.
 
 use bytes::Bytes;
-use ponos_ring_model::company::BEAT;
+use ponos_ring_model::commands::stateful::{Apply, Failure, Mode, State, Step};
+use ponos_ring_model::commands::tenure::GRACE;
+use ponos_ring_model::data::record::{Key, Record};
+use ponos_ring_model::data::siblings::Edit;
+use ponos_ring_model::data::store::Partition;
+use ponos_ring_model::liveness::BEAT;
+use ponos_ring_model::membership::quorum::Level;
 use ponos_ring_model::message::{Body, Loss, PROTOCOL};
 use ponos_ring_model::peer::{Input, Notice, Output, Peer, Rules, TICK};
-use ponos_ring_model::quorum::Level;
-use ponos_ring_model::record::{Key, Record};
 use ponos_ring_model::request::{Op, Options};
-use ponos_ring_model::siblings::Edit;
-use ponos_ring_model::stateful::{Apply, Failure, Mode, State, Step};
-use ponos_ring_model::store::Partition;
-use ponos_ring_model::tenure::GRACE;
 
 use super::case::{Case, case};
 use super::world::{Script, Story, World};

@@ -5,9 +5,9 @@
 use std::time::Duration;
 
 use bytes::{Buf, Bytes};
+use ponos::model::ring::commands::stateful::{Applied, Apply, Mode, State, Step};
+use ponos::model::ring::data::record::Key;
 use ponos::model::ring::peer::Input;
-use ponos::model::ring::record::Key;
-use ponos::model::ring::stateful::{Applied, Apply, Mode, State, Step};
 
 use super::gcra::{Action, Grant, Limit, Request};
 use super::world::{Event, World};

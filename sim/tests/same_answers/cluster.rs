@@ -1,6 +1,6 @@
 //! Both sides of a slot that moves redirect as those of a real cluster do.
 
-use ponos::model::ring::placement::slot;
+use ponos::model::ring::membership::placement::slot;
 use ponos_sim::redis::{ClusterView, HOST, Layout, Server, port};
 use ponos_test_support::Cluster;
 

@@ -59,13 +59,13 @@ use ponos_store::object::Object;
 use tokio::sync::oneshot;
 
 use batcher::Batcher;
-use connection::dial::{Dial, Tcp};
 use connection::link::Link;
 use connection::login::Login;
 use connection::open::{self, Opened};
 use connection::probe;
-use connection::pubsub::Subscriber;
 use connection::servers::Servers;
+use connection::socket::dial::{Dial, Tcp};
+use connection::socket::pubsub::Subscriber;
 use connection::subscriptions::Subscription;
 use losses::{Keys, Ledger, Receipt};
 use map::RedisMap;

@@ -28,50 +28,29 @@
 //!   answer before it can be sent, and it is the same write however often it is sent.
 //! - **Keys with one value and with several have nothing in common**, also in stores of one name. Otherwise two peers could take a key for
 //!   different things, and nobody could tell them before they meet.
-//! - **Of two rings that meet, the one that began first stays**, and takes in the peers of the other (`peer/meet.rs`). Any rule that
+//! - **Of two rings that meet, the one that began first stays**, and takes in the peers of the other (`peer/membership/meet.rs`). Any rule that
 //!   depends on how large they are could change while they meet, and peers would go to and fro.
 //! - **By default, silence never counts as a loss.** A partition waits for its silent owners until they are back, restarted or given up
-//!   (`peer/loss.rs`). With any time limit, a longer split of the network would make reads miss acknowledged writes.
+//!   (`peer/membership/loss.rs`). With any time limit, a longer split of the network would make reads miss acknowledged writes.
 //! - **An id names a memory, not a process.** Who comes back without its records is another member, which has to get them first.
 //! - **Members say to all others that they are there** ([`company`]), and which layout they have synced. Above some 100 peers SWIM costs
 //!   less; it would only replace what `company` knows.
 //! - **Reads ask as few owners as are enough**, and the others only when one of them is late ([`quorum::Owners::few`]). While partitions move,
 //!   those that own a key in both layouts are asked first: so a call costs hardly more than before. Slow ones ([`delay`]) come last.
 
-pub mod agreement;
 pub mod bulletin;
-pub mod change;
-pub mod command;
-pub mod company;
-pub mod counter;
+pub mod commands;
+pub mod data;
 pub mod delay;
-pub mod held;
-pub mod layout;
-pub mod ledger;
 pub mod listing;
+pub mod liveness;
 pub mod mail;
+pub mod membership;
 pub mod message;
-pub mod page;
 pub mod peer;
-pub mod pins;
-pub mod placement;
-pub mod quorum;
-pub mod receipts;
-pub mod record;
-pub mod replaced;
-pub mod replies;
+pub mod promises;
 pub mod request;
-pub mod seen;
-pub mod siblings;
-pub mod stamp;
-pub mod stateful;
-pub mod store;
 pub mod sync;
-pub mod table;
-pub mod tenure;
-pub mod turns;
-pub mod view;
-pub mod vote;
 
 /// The number of a partition: an equal part of the hash space, which has the same owners as a whole.
 pub type PartitionId = u16;

@@ -6,13 +6,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::PeerId;
-use super::layout::Sizes;
 use super::message::{Body, Round};
-use super::page::{Page, Place, Wanted};
-use super::quorum::{Level, Owners};
-use super::record::Record;
-use super::stamp::Stamp;
-use super::view::View;
+use crate::data::page::{Page, Place, Wanted};
+use crate::data::record::Record;
+use crate::data::stamp::Stamp;
+use crate::membership::layout::Sizes;
+use crate::membership::quorum::{Level, Owners};
+use crate::membership::view::View;
 
 /// A request for a page.
 #[derive(Clone, Debug)]

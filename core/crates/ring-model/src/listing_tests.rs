@@ -1,11 +1,11 @@
 //! Listing: pages of several owners become one.
 
-use super::super::held::Held;
-use super::super::layout::{Member, Sizes};
-use super::super::placement::Seat;
-use super::super::record::Key;
-use super::super::stamp::Version;
 use super::*;
+use crate::data::record::Key;
+use crate::data::stamp::Version;
+use crate::data::stored::Held;
+use crate::membership::layout::{Member, Sizes};
+use crate::membership::placement::Seat;
 
 fn view() -> View {
     let member = |id| Member { id, seat: Seat { name: id, weight: 1, zone: id } };

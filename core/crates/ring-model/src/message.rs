@@ -2,19 +2,19 @@
 
 use std::sync::Arc;
 
-use super::agreement;
 use super::bulletin::Update;
-use super::command::{Order, Outcome};
-use super::layout::{Member, Tiers};
 use super::mail::{Ack, Packet};
-use super::page;
-use super::record::{Key, Record};
-use super::stamp::Stamp;
-use super::stateful::{Applied, Apply};
-use super::store::LEAVES;
-use super::view::{View, ViewId};
-use super::vote::{Agreed, Ballot};
 use super::{PartitionId, PeerId};
+use crate::commands::command::{Order, Outcome};
+use crate::commands::stateful::{Applied, Apply};
+use crate::data::agreement;
+use crate::data::page;
+use crate::data::record::{Key, Record};
+use crate::data::stamp::Stamp;
+use crate::data::store::LEAVES;
+use crate::membership::layout::{Member, Tiers};
+use crate::membership::view::{View, ViewId};
+use crate::membership::vote::{Agreed, Ballot};
 
 /// The version of the protocol that this peer speaks. It also speaks all earlier ones, and uses what a version adds only when
 /// [all members](super::peer::Peer::protocol) have that version.
@@ -82,7 +82,7 @@ pub enum Body {
     Found(Round, Option<Record>),
     /// Asks to keep a record.
     Write(Round, Key, Record),
-    /// The same for a write that is to be [pinned](super::pins). Peers before 0.4.0 read it as `Write`.
+    /// The same for a write that is to be [pinned](crate::data::pins). Peers before 0.4.0 read it as `Write`.
     PinnedWrite(Round, Key, Record),
     /// Asks the single owner of a key to keep a record if it has no newer one, and else to answer as to `Hear`. The number is the oldest
     /// request that the sender has open.

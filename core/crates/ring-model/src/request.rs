@@ -4,9 +4,9 @@
 //! are the registers of Attiya, Bar-Noy and Dolev (1995) with several writers. A write first hears from a majority, so that
 //! its version is newer than that of every write that has returned. A read returns when as many owners as it asks for have the
 //! record that it returns; it writes it to those that lack it.
-//! Relies on: the clock of an answer is not behind the versions that its sender has ([`super::stamp`]).
+//! Relies on: the clock of an answer is not behind the versions that its sender has ([`crate::data::stamp`]).
 //!
-//! A change that depends on the record has its place right after it, on which owners [agree](super::agreement).
+//! A change that depends on the record has its place right after it, on which owners [agree](crate::data::agreement).
 //!
 //! With fewer answers, a request is done sooner and promises less: the newest version wins in the end.
 
@@ -19,17 +19,17 @@ use bytes::Bytes;
 
 use self::changing::{Changing, Step};
 use self::direct::Direct;
-use super::agreement::Attempt;
-use super::change::Change;
 use super::message::{Body, Round};
-use super::page::{Page, Wanted};
-use super::quorum::{Level, Owners, Peers};
-use super::record::{Key, Record};
-use super::siblings::Edit;
-use super::stamp::Version;
-use super::stateful::Commit;
-use super::view::View;
 use super::{PartitionId, PeerId};
+use crate::commands::stateful::Commit;
+use crate::data::agreement::Attempt;
+use crate::data::change::Change;
+use crate::data::page::{Page, Wanted};
+use crate::data::record::{Key, Record};
+use crate::data::siblings::Edit;
+use crate::data::stamp::Version;
+use crate::membership::quorum::{Level, Owners, Peers};
+use crate::membership::view::View;
 use ponos_model::map::op::{self, Refusal};
 
 /// What a caller wants.

@@ -1,9 +1,9 @@
 //! Requests: whose answers count, and what the caller is told.
 
-use super::super::layout::{Member, Sizes};
-use super::super::placement::Seat;
-use super::super::stamp::Stamp;
 use super::*;
+use crate::data::stamp::Stamp;
+use crate::membership::layout::{Member, Sizes};
+use crate::membership::placement::Seat;
 
 const QUORUM: Options = Options { level: Level::Quorum, sloppy: false, patience: 1_000 };
 

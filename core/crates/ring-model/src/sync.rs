@@ -7,12 +7,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
-use super::layout::Layout;
 use super::message::{Page, Pull};
-use super::record::{Key, Record};
-use super::store::{LEAVES, Partition, leaf};
-use super::view::{FIRST, View, enough};
 use super::{PartitionId, PeerId};
+use crate::data::record::{Key, Record};
+use crate::data::store::{LEAVES, Partition, leaf};
+use crate::membership::layout::Layout;
+use crate::membership::view::{FIRST, View, enough};
 
 /// How many pulls may be under way at once. Each asks for its next page when the last one has come, so only the network and the
 /// processors limit a hand-over.

@@ -1,10 +1,10 @@
 //! Who has what, through changes of the layout.
 
-use super::super::layout::{Member, Sizes};
-use super::super::placement::Seat;
-use super::super::record::Record;
-use super::super::stamp::{Stamp, Version};
 use super::*;
+use crate::data::record::Record;
+use crate::data::stamp::{Stamp, Version};
+use crate::membership::layout::{Member, Sizes};
+use crate::membership::placement::Seat;
 
 fn member(id: PeerId) -> Member {
     Member { id, seat: Seat { name: id, weight: 1, zone: id } }

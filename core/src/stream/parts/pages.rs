@@ -9,7 +9,7 @@ use ponos_model::stream::record::EventId;
 use ponos_model::stream::settings::Start;
 
 use super::Parted;
-use crate::stream::inspect::{PAGE_BYTES, STEP, check_max};
+use crate::stream::inspect::reads::{PAGE_BYTES, STEP, check_max};
 use crate::stream::{Event, Stream};
 
 impl Parted {

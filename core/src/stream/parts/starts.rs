@@ -8,7 +8,7 @@ use ponos_model::stream::settings::Start;
 
 use super::{Parted, refusal};
 use crate::stream::Stream;
-use crate::stream::inspect::STEP;
+use crate::stream::inspect::reads::STEP;
 use crate::stream::reader::other_life;
 
 impl Parted {

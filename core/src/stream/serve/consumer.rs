@@ -24,7 +24,7 @@ use super::limit::{Member, SharedLimit};
 use crate::stream::Stream;
 use crate::stream::acks::AckKind;
 use crate::stream::event::Item;
-use crate::stream::metrics::GroupMeters;
+use crate::stream::inspect::metrics::GroupMeters;
 use crate::stream::sink::{Delivery, LogSink};
 
 /// The longest pause between two restarts of `ack_wait`, which an edit of the group may shorten.

@@ -177,7 +177,9 @@ impl Task {
                 // Not there: an earlier attempt has done it.
                 Outcome::Done { .. } | Outcome::GroupRefuses(Answer::Lost(_)) => {}
                 Outcome::GroupRefuses(_) => return Ok(Turn::Fenced),
-                Outcome::StreamRefuses(refusal) => return Err(crate::stream::publish::refused(refusal)),
+                Outcome::StreamRefuses(refusal) => {
+                    return Err(crate::stream::produce::publish::refused(refusal));
+                }
                 Outcome::Unmatched | Outcome::MapRefuses(_) | Outcome::PoolRefuses(_) | Outcome::Unknown => {
                     return Err(Error::internal("an engine refuses what was not asked of it"));
                 }

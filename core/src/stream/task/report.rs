@@ -9,7 +9,7 @@ use ponos_model::samples::{PERIOD, Samples};
 use ponos_model::stream::group::{Activity, Edit, Request};
 
 use super::Task;
-use crate::stream::history::GroupSample;
+use crate::stream::inspect::history::GroupSample;
 
 /// The state of a consumer's reports. Times are those of the engine.
 #[derive(Default)]

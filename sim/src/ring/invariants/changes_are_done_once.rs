@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ponos::model::ring::stamp::Version;
+use ponos::model::ring::data::stamp::Version;
 
 use super::super::history::{Outcome, Way};
 use super::{Breaks, Seen};

@@ -27,8 +27,8 @@ mod writes_are_kept;
 
 use std::collections::BTreeMap;
 
-use ponos::model::ring::record::Key;
-use ponos::model::ring::stateful::Mode;
+use ponos::model::ring::commands::stateful::Mode;
+use ponos::model::ring::data::record::Key;
 
 use super::case::{Applications, Case};
 use super::history::History;

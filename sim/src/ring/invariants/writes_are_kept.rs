@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use ponos::model::ring::stamp::Version;
+use ponos::model::ring::data::stamp::Version;
 
 use super::super::history::{Act, Call, Found, Outcome, Way};
 use super::{Breaks, Seen};

@@ -12,14 +12,14 @@ use ponos_model::error::{Error, Result};
 use ponos_model::topology::members::Members;
 use ponos_model::topology::{Endpoint, Owner, UNKNOWN_HOST};
 
-use super::barrier::Barrier;
 use super::cluster_view;
-use super::dial::Dial;
 use super::login::Login;
-use super::mux::Mux;
 use super::node::{Role, with_announcer};
-use super::pubsub::Router;
 use super::session::{Hello, Session};
+use super::socket::barrier::Barrier;
+use super::socket::dial::Dial;
+use super::socket::mux::Mux;
+use super::socket::pubsub::Router;
 use crate::answers;
 
 /// Marks a [process](Session::process) that is no run.

@@ -20,11 +20,11 @@ use ponos_model::topology::{Owner, Slot};
 use redis::Cmd;
 use tokio::sync::oneshot;
 
-use super::mux::{Answered, Reading};
 use super::node::{Node, Role};
 use super::pin::Pin;
 use super::servers::{Servers, Topology};
 use super::session::Session;
+use super::socket::mux::{Answered, Reading};
 use crate::answers;
 use crate::args::Args;
 use crate::resp::Value;

@@ -6,27 +6,22 @@
 //! `subscriptions` keeps channels subscribed, and `pubsub` hands out their messages. `barrier` waits for replicas.
 //! `fence` keeps the writes of a lost connection from arriving after their retries.
 
-mod barrier;
 mod clock;
-mod cluster;
-mod cluster_clock;
 mod cluster_view;
 mod connector;
-pub mod dial;
 mod durability;
 pub(super) mod fence;
 pub(super) mod link;
 pub(super) mod login;
-pub(super) mod mux;
 pub(super) mod node;
 pub(super) mod open;
 mod pause;
 mod pin;
 pub(super) mod probe;
-pub(super) mod pubsub;
 mod scan;
-mod sentinel;
 pub(super) mod servers;
 mod session;
+pub mod socket;
 pub(super) mod subscriptions;
 mod supervisor;
+mod topology;

@@ -14,16 +14,17 @@ use ponos_model::error::{Error, ErrorCode, ErrorKind, Result};
 use ponos_model::topology::members::{self, Sighting};
 use ponos_model::topology::{ALL_SLOTS, Endpoint, Owner, Shard};
 
-use super::cluster::Refresher;
 use super::cluster_view::ClusterView;
 use super::connector::Connector;
-use super::dial::Dial;
 use super::login::Login;
 use super::node::{Node, Role, State, with_announcer};
 use super::pause::{Pause, STRAGGLERS};
+use super::probe;
 use super::servers::{Servers, Topology};
 use super::session::Session;
-use super::{cluster_clock, probe, sentinel};
+use super::socket::dial::Dial;
+use super::topology::cluster::Refresher;
+use super::topology::{cluster_clock, sentinel};
 use crate::answers;
 use crate::resp::Value;
 

@@ -9,10 +9,10 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorCode, Result};
 
 use super::link::Link;
-use super::mux::Expects;
 use super::node::Role;
 use super::servers::Servers;
 use super::session::Session;
+use super::socket::mux::Expects;
 use crate::answers;
 use crate::answers::unexpected_reply;
 use crate::args::Args;

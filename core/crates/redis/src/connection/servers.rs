@@ -14,7 +14,7 @@ use ponos_engine::ClientStatus;
 use ponos_engine::health::Access;
 use ponos_model::error::{Error, Result};
 use ponos_model::topology::{Endpoint, Owner, Redirect, Slot, SlotMap, UNKNOWN_HOST};
-use ponos_ring_model::placement;
+use ponos_ring_model::membership::placement;
 use tokio::sync::{Notify, watch};
 
 use super::clock::EngineClock;

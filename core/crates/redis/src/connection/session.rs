@@ -8,8 +8,8 @@ use ponos_model::topology::Endpoint;
 use redis::Cmd;
 use tokio::sync::oneshot;
 
-use super::barrier::Barrier;
-use super::mux::{Expects, Mux};
+use super::socket::barrier::Barrier;
+use super::socket::mux::{Expects, Mux};
 use crate::answers::{self, Failure};
 use crate::codec::answer::{field, text};
 use crate::findings::WriteStop;

@@ -9,12 +9,12 @@ use ponos_model::error::Result;
 use ponos_model::topology::Slot;
 
 use super::link::Link;
-use super::mux::Expects;
 use super::node::{Node, Role};
 use super::pause::Pause;
-use super::pubsub::Subscriber;
 use super::servers::{Servers, Topology};
 use super::session::Session;
+use super::socket::mux::Expects;
+use super::socket::pubsub::Subscriber;
 use crate::answers;
 use crate::resp::Value;
 

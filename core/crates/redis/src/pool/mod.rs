@@ -35,13 +35,13 @@ use super::batcher::Batcher;
 use super::codec;
 use super::connection::link::Link;
 use super::connection::node::Role;
-use super::connection::pubsub::Subscriber;
 use super::connection::subscriptions::Subscription;
 use super::constants::CALLERS_CHANNEL_SUFFIX;
 use super::losses::Receipt;
 use super::names::PoolKeys;
 use super::resp::Value;
 use super::script::{MEND_POOL, RENEW_LEASE};
+use crate::connection::socket::pubsub::Subscriber;
 
 /// A pool that one client has open.
 pub(super) struct RedisPool {

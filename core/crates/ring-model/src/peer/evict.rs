@@ -4,10 +4,10 @@
 //! none of them again. So eviction needs no tombstones, and repair cannot bring back an evicted value, or an older one.
 
 use super::super::PartitionId;
-use super::super::record::{Key, Rank, Record};
-use super::super::stamp::{Stamp, Version};
-use super::super::store::Partition;
 use super::Peer;
+use crate::data::record::{Key, Rank, Record};
+use crate::data::stamp::{Stamp, Version};
+use crate::data::store::Partition;
 
 /// How many records are sampled to choose a horizon.
 const SAMPLE: usize = 2_048;
@@ -122,13 +122,13 @@ fn written((version, ballot): Rank, delay: u64) -> Stamp {
 
 #[cfg(test)]
 mod tests {
-    use super::super::super::change::Change;
-    use super::super::super::layout::Member;
-    use super::super::super::placement::Seat;
-    use super::super::super::quorum::Level;
     use super::super::super::request::{Op, Options};
     use super::super::{Input, Moment, Output, Rules};
     use super::*;
+    use crate::data::change::Change;
+    use crate::membership::layout::Member;
+    use crate::membership::placement::Seat;
+    use crate::membership::quorum::Level;
     use ponos_model::map::op;
 
     #[test]

@@ -1,12 +1,12 @@
 //! Garbage collection: expired values, and the hints and tombstones that all owners have.
 
 use super::super::PartitionId;
-use super::super::company::MAYBE_THERE;
-use super::super::pins::Pins;
-use super::super::stamp::Stamp;
-use super::super::store::Partition;
-use super::super::view::View;
 use super::Peer;
+use crate::data::pins::Pins;
+use crate::data::stamp::Stamp;
+use crate::data::store::Partition;
+use crate::liveness::MAYBE_THERE;
+use crate::membership::view::View;
 
 /// How many records are looked at in a tick, unless a single partition has more: calls wait as long as that takes.
 const MANY: usize = 1_024;

@@ -2,11 +2,11 @@
 
 use super::super::listing::Listing;
 use super::super::message::{Body, Round};
-use super::super::page::{Page, Place, Wanted};
-use super::super::record::Key;
 use super::super::request::{Done, Options, Unmet, Why};
 use super::super::{AGAIN, PeerId};
 use super::{Output, Peer};
+use crate::data::page::{Page, Place, Wanted};
+use crate::data::record::Key;
 
 /// A listing under way.
 #[derive(Clone, Debug)]

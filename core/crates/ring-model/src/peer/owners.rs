@@ -1,11 +1,11 @@
 //! Which owners a call can count on. Reads, changes and commands all wait only for owners that keep up with the others.
 
-use super::super::company::{BEAT, THERE};
 use super::super::message::Body;
-use super::super::quorum::{Level, Owners, Peers};
-use super::super::record::Key;
 use super::super::{PartitionId, PeerId};
 use super::Peer;
+use crate::data::record::Key;
+use crate::liveness::{BEAT, THERE};
+use crate::membership::quorum::{Level, Owners, Peers};
 use ponos_model::hash::mix;
 
 /// Delays below this many milliseconds count as equal: a healthy process under load has them too.

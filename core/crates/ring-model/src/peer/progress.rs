@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use super::super::message::{Beat, Load};
-use super::super::quorum::{Level, Owners};
-use super::super::store::Partition;
-use super::super::view::{enough, majority};
 use super::super::{PartitionId, PeerId};
 use super::Peer;
+use crate::data::store::Partition;
+use crate::membership::quorum::{Level, Owners};
+use crate::membership::view::{enough, majority};
 
 /// How many records a peer has pulled from others that it did not have.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
-use super::super::super::layout::{Member, Sizes};
 use super::super::super::message::{Body, Page, Round};
-use super::super::super::placement::Seat;
-use super::super::super::record::{Key, Record};
-use super::super::super::seen::Written;
-use super::super::super::siblings::Edit;
-use super::super::super::stamp::{Stamp, Version};
-use super::super::super::view::View;
 use super::super::{Input, Moment, Output, Rules};
 use super::*;
+use crate::data::record::{Key, Record};
+use crate::data::seen::Written;
+use crate::data::siblings::Edit;
+use crate::data::stamp::{Stamp, Version};
+use crate::membership::layout::{Member, Sizes};
+use crate::membership::placement::Seat;
+use crate::membership::view::View;
 
 fn member(id: u64) -> Member {
     Member { id, seat: Seat { name: id, weight: 1, zone: id } }

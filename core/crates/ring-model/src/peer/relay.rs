@@ -8,9 +8,9 @@
 use std::collections::BTreeMap;
 
 use super::super::PeerId;
-use super::super::company::{BEAT, Company, THERE};
 use super::super::message::{Beat, Body, Message};
 use super::{Output, Peer};
+use crate::liveness::{BEAT, Company, THERE};
 
 /// Through how many members a heartbeat goes while no relay is known. The next heartbeat tries the next ones.
 const MAX_RELAYS_PER_HEARTBEAT: usize = 3;

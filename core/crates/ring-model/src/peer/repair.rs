@@ -4,10 +4,10 @@
 //! it, and then says that it has *taken* it. What a peer holds and does not own it forgets when all owners have taken it.
 
 use super::super::message::{Body, Page};
-use super::super::store::{LEAVES, Partition};
 use super::super::sync::answer;
 use super::super::{PartitionId, PeerId};
 use super::Peer;
+use crate::data::store::{LEAVES, Partition};
 
 /// How often a peer offers others what it has and does not own, and how many of these times it also compares what both own.
 const OFFER: u64 = 1_000;

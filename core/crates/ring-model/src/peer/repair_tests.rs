@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use super::super::super::layout::{Member, Sizes};
 use super::super::super::message::{Beat, Echo};
-use super::super::super::placement::Seat;
-use super::super::super::record::Record;
-use super::super::super::stamp::{Stamp, Version};
-use super::super::super::view::View;
 use super::super::{Input, Moment, Rules};
 use super::*;
+use crate::data::record::Record;
+use crate::data::stamp::{Stamp, Version};
+use crate::membership::layout::{Member, Sizes};
+use crate::membership::placement::Seat;
+use crate::membership::view::View;
 
 /// A peer at this time, one of two that own the only partition, in a view that it has had since `turned`.
 fn peer(now: u64, turned: u64) -> Peer {

@@ -8,11 +8,11 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 
 use super::super::bulletin::{Bulletin, Entry, Update};
-use super::super::company::{MAYBE_THERE, THERE};
 use super::super::mail::Delivery;
 use super::super::message::{Beat, Body, FIRST_PROTOCOL};
 use super::super::{AGAIN, PeerId};
 use super::{Output, Peer};
+use crate::liveness::{MAYBE_THERE, THERE};
 
 /// The announcement with which a peer says that all its messages have arrived, and that it sends no more.
 const FAREWELL: Bytes = Bytes::new();

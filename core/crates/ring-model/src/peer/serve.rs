@@ -2,22 +2,22 @@
 
 use std::sync::Arc;
 
-use super::super::agreement::{Attempt, Ballot};
-use super::super::company::THERE;
 use super::super::delay::PROBE;
-use super::super::layout::Layout;
 use super::super::message::{Beat, Body, FIRST_PROTOCOL, Round};
-use super::super::quorum::{Level, Peers};
-use super::super::record::{Key, Record};
 use super::super::request::{Done, Next, Op, Options, Request, Unmet, Why};
-use super::super::seen::Span;
-use super::super::siblings::Edit;
-use super::super::turns::{Answer, Claim};
-use super::super::view::View;
 use super::super::{AGAIN, PartitionId, PeerId};
+use super::commands::runner::OWN;
 use super::owners::JITTER;
-use super::runner::OWN;
 use super::{Open, Output, Peer};
+use crate::data::agreement::{Attempt, Ballot};
+use crate::data::record::{Key, Record};
+use crate::data::seen::Span;
+use crate::data::siblings::Edit;
+use crate::liveness::THERE;
+use crate::membership::layout::Layout;
+use crate::membership::quorum::{Level, Peers};
+use crate::membership::view::View;
+use crate::promises::{Answer, Claim};
 use ponos_model::hash::stable;
 
 impl Peer {

@@ -1,10 +1,10 @@
 //! How an owner answers direct writes.
 
-use super::super::super::layout::{Member, Sizes};
-use super::super::super::placement::Seat;
-use super::super::super::stamp::{Stamp, Version};
 use super::super::Rules;
 use super::*;
+use crate::data::stamp::{Stamp, Version};
+use crate::membership::layout::{Member, Sizes};
+use crate::membership::placement::Seat;
 
 fn member(id: u64) -> Member {
     Member { id, seat: Seat { name: id, weight: 1, zone: id } }

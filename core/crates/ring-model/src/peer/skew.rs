@@ -6,8 +6,8 @@
 
 use super::super::PeerId;
 use super::super::message::{Body, Message};
-use super::super::stamp::AHEAD;
 use super::{Output, Peer};
+use crate::data::stamp::AHEAD;
 
 /// For how many milliseconds heartbeats say that a peer has ignored a stamp. Peers that are no members hear of the ring only now and then.
 const BEHIND: u64 = 30_000;

@@ -1,11 +1,11 @@
 //! Which heartbeats a peer ignores because of the sender's clock.
 
-use super::super::super::layout::Member;
 use super::super::super::message::{Beat, Echo};
-use super::super::super::placement::Seat;
-use super::super::super::stamp::Stamp;
 use super::super::{Moment, Rules};
 use super::*;
+use crate::data::stamp::Stamp;
+use crate::membership::layout::Member;
+use crate::membership::placement::Seat;
 
 const NOW_MS: u64 = 1_700_000_000_000;
 

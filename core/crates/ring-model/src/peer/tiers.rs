@@ -1,4 +1,4 @@
-//! Stores with fewer copies than their ring: their keys are in partitions of their own, a [tier](super::super::layout::Tiers).
+//! Stores with fewer copies than their ring: their keys are in partitions of their own, a [tier](crate::membership::layout::Tiers).
 //!
 //! The first call for such a key asks the ring for the tier, and waits for the view that has it. The ring does not wait long for
 //! silent owners of a tier: one store must not stop the hand-over of all others.
@@ -6,11 +6,11 @@
 use std::collections::BTreeSet;
 
 use super::super::PeerId;
-use super::super::company::MAYBE_THERE;
-use super::super::layout::Tiers;
 use super::super::message::{FIRST_PROTOCOL, PROTOCOL};
-use super::super::view::View;
 use super::Peer;
+use crate::liveness::MAYBE_THERE;
+use crate::membership::layout::Tiers;
+use crate::membership::view::View;
 
 impl Peer {
     /// The version of the protocol that all members speak. A member that was never heard counts as one of the first version.

@@ -4,15 +4,15 @@
 //! Relies on: only commands write it, and none shortens its life. So when a record has expired, all older ones have too.
 //!
 //! A late owner may also have a later record that all others have dropped. To stay newer than that, the changes of such a key
-//! begin a new series of versions after each [`LINGER`](super::super::record::LINGER).
+//! begin a new series of versions after each [`LINGER`](crate::data::record::LINGER).
 
 use bytes::Bytes;
 
 use super::super::PartitionId;
 use super::super::message::TRANSIENT_KEYS;
-use super::super::record::{Key, Record};
-use super::super::stamp::{Stamp, Version};
 use super::Peer;
+use crate::data::record::{Key, Record};
+use crate::data::stamp::{Stamp, Version};
 
 /// The keys that the program has declared transient.
 #[derive(Clone, Debug, Default)]

@@ -2,13 +2,13 @@
 
 use bytes::Bytes;
 
-use super::super::agreement::{Attempt, ChangeId, Proposal};
-use super::super::change::Left;
-use super::super::ledger::Ledger;
-use super::super::record::{LINGER, Record};
-use super::super::stamp::{Stamp, Version};
-use super::super::stateful::{State, version_of};
 use super::Op;
+use crate::commands::ledger::Ledger;
+use crate::commands::stateful::{State, version_of};
+use crate::data::agreement::{Attempt, ChangeId, Proposal};
+use crate::data::change::Left;
+use crate::data::record::{LINGER, Record};
+use crate::data::stamp::{Stamp, Version};
 use ponos_model::map::op::Refusal;
 
 /// What is known of a change so far.

@@ -2,7 +2,7 @@
 //!
 //! The coordinator takes a version from its own clock, and the owner keeps the record only if it has no newer one. If it has, the write
 //! goes on as usual with a new version. That is safe only if the first version was never kept: else readers could see the value twice,
-//! with another between. So the owner [remembers](super::super::receipts) which direct writes it has kept.
+//! with another between. So the owner [remembers](crate::data::receipts) which direct writes it has kept.
 //!
 //! If the owner is replaced before it answers, the new owners are read. Unless they have something newer, the write keeps its version.
 //! If they have, nobody knows whether it was done, and the caller is told so.

@@ -15,9 +15,9 @@ use ponos_model::error::{Error, ErrorKind, Result, excerpt};
 use ponos_model::limits::check_key;
 use ponos_model::name;
 use ponos_ring_model::PeerId;
-use ponos_ring_model::command::{Missed, Order, Outcome, Reach};
-use ponos_ring_model::quorum::Level;
-use ponos_ring_model::record::Key;
+use ponos_ring_model::commands::command::{Missed, Order, Outcome, Reach};
+use ponos_ring_model::data::record::Key;
+use ponos_ring_model::membership::quorum::Level;
 use tokio::sync::mpsc;
 
 use super::Store;

@@ -9,12 +9,12 @@ use std::time::Duration;
 use foldhash::HashMap;
 use ponos_base::time;
 use ponos_model::error::Result;
-use ponos_ring_model::counter::{self, Parts, Uncounted};
+use ponos_ring_model::data::counter::{self, Parts, Uncounted};
+use ponos_ring_model::data::record::Key;
+use ponos_ring_model::data::stamp::Stamp;
+use ponos_ring_model::membership::quorum::Level;
 use ponos_ring_model::message::FIRST_PROTOCOL;
-use ponos_ring_model::quorum::Level;
-use ponos_ring_model::record::Key;
 use ponos_ring_model::request::{Op, Options};
-use ponos_ring_model::stamp::Stamp;
 use tokio::sync::oneshot;
 
 use super::multistore::{EditOptions, Multistore};
@@ -128,9 +128,9 @@ impl Multistore {
 mod tests {
     use super::super::{ReadOptions, Ring};
     use super::*;
-    use ponos_ring_model::seen::Span;
-    use ponos_ring_model::siblings::{Edit, MOST};
-    use ponos_ring_model::stamp::Version;
+    use ponos_ring_model::data::seen::Span;
+    use ponos_ring_model::data::siblings::{Edit, MOST};
+    use ponos_ring_model::data::stamp::Version;
 
     #[tokio::test]
     async fn a_counter_that_old_processes_have_filled_counts_on() -> Result<()> {

@@ -6,8 +6,8 @@ use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_model::limits::check_key;
-use ponos_ring_model::page::{Place, Wanted};
-use ponos_ring_model::record::Record;
+use ponos_ring_model::data::page::{Place, Wanted};
+use ponos_ring_model::data::record::Record;
 
 use super::store::{Found, Store};
 

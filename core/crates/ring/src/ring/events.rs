@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use ponos_model::map::value::Deadline;
-use ponos_ring_model::layout::{Layout, Member};
+use ponos_ring_model::membership::layout::{Layout, Member};
+use ponos_ring_model::membership::view::{View, ViewId};
 use ponos_ring_model::peer::{Peer, Report};
-use ponos_ring_model::view::{View, ViewId};
 use ponos_ring_model::{PartitionId, PeerId};
 use tokio::sync::watch;
 

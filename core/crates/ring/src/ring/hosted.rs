@@ -7,7 +7,7 @@ use ponos_base::lease::Lease;
 use ponos_base::rt::Tasks;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
-use ponos_ring_model::stateful::Mode;
+use ponos_ring_model::commands::stateful::Mode;
 
 use super::Store;
 use super::command::{Handler, RUNNING};

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use ponos_base::time;
-use ponos_ring_model::stateful::State;
+use ponos_ring_model::commands::stateful::State;
 
 /// The state of a key during one step of a [command](super::Store::define). Changes are stored if the step succeeds.
 #[derive(Clone, Debug)]

@@ -53,10 +53,10 @@ pub use ponos_base::url::RingUrl;
 use ponos_base::url::{Callers, PeerUrl, Role};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
-pub use ponos_ring_model::quorum::Level;
-pub use ponos_ring_model::siblings::Sibling;
-pub use ponos_ring_model::stamp::Version;
-pub use ponos_ring_model::stateful::Mode;
+pub use ponos_ring_model::commands::stateful::Mode;
+pub use ponos_ring_model::data::siblings::Sibling;
+pub use ponos_ring_model::data::stamp::Version;
+pub use ponos_ring_model::membership::quorum::Level;
 
 pub use self::channel::{Announcement, Channel};
 pub use self::command::ExecuteOptions;

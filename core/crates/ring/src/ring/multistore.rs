@@ -5,12 +5,12 @@ use std::time::Duration;
 use bytes::Bytes;
 use ponos_base::time;
 use ponos_model::error::{Error, Result, quoted};
-use ponos_ring_model::counter::{self, Uncounted};
-use ponos_ring_model::quorum::Level;
-use ponos_ring_model::record::Record;
+use ponos_ring_model::data::counter::{self, Uncounted};
+use ponos_ring_model::data::record::Record;
+use ponos_ring_model::data::siblings::{Edit, Sibling, Siblings};
+use ponos_ring_model::data::stamp::{Stamp, Version};
+use ponos_ring_model::membership::quorum::Level;
 use ponos_ring_model::request::{Done, Op, Options};
-use ponos_ring_model::siblings::{Edit, Sibling, Siblings};
-use ponos_ring_model::stamp::{Stamp, Version};
 
 use super::store::{Kept, ReadOptions, Store};
 

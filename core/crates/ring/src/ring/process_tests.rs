@@ -1,6 +1,6 @@
 //! What a process tells its operator about messages that no real peer on this machine would send.
 
-use ponos_ring_model::stamp::Stamp;
+use ponos_ring_model::data::stamp::Stamp;
 use ponos_test_support::Log;
 
 use super::super::Ring;

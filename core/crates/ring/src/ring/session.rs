@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use ponos_base::time;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
+use ponos_ring_model::data::stamp::Version;
+use ponos_ring_model::membership::quorum::Level;
 use ponos_ring_model::peer::Rules;
-use ponos_ring_model::quorum::Level;
 use ponos_ring_model::request::{Done, Op, Options};
-use ponos_ring_model::stamp::Version;
 
 use super::Store;
 

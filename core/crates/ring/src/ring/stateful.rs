@@ -10,7 +10,7 @@ use ponos_base::time;
 use ponos_model::error::{Error, ErrorKind, Result, excerpt};
 use ponos_model::limits::{check_key, check_timeout, check_wrapped};
 use ponos_model::name;
-use ponos_ring_model::stateful::{Applied, Apply, Failure, Mode};
+use ponos_ring_model::commands::stateful::{Applied, Apply, Failure, Mode};
 use tracing::Instrument;
 
 use super::Store;

@@ -11,14 +11,14 @@ use ponos_model::limits::{check_conditional, check_key, check_parts, check_timeo
 use ponos_model::map::op::{self, Refusal};
 use ponos_model::name;
 use ponos_model::number::parse_i64;
-use ponos_ring_model::change::Change;
-use ponos_ring_model::layout::TIERS;
-use ponos_ring_model::page::{Page, Wanted};
-use ponos_ring_model::quorum::Level;
-use ponos_ring_model::record::{Key, Record};
+use ponos_ring_model::data::change::Change;
+use ponos_ring_model::data::page::{Page, Wanted};
+use ponos_ring_model::data::record::{Key, Record};
+use ponos_ring_model::data::siblings::MOST;
+use ponos_ring_model::data::stamp::{Stamp, Version};
+use ponos_ring_model::membership::layout::TIERS;
+use ponos_ring_model::membership::quorum::Level;
 use ponos_ring_model::request::{Done, Op, Options, Unmet, Why};
-use ponos_ring_model::siblings::MOST;
-use ponos_ring_model::stamp::{Stamp, Version};
 use tokio::sync::oneshot::Receiver;
 use tracing::Instrument;
 

@@ -1,7 +1,7 @@
 //! The messages of commands with state, mail and announcements as protocol buffers, and their conversions.
 
 use bytes::Bytes;
-use ponos_ring_model::stateful::{self, Failure};
+use ponos_ring_model::commands::stateful::{self, Failure};
 use ponos_ring_model::{bulletin, mail};
 
 #[derive(Clone, PartialEq, prost::Message)]

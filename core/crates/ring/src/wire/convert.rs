@@ -8,18 +8,18 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use ponos_ring_model::PartitionId;
-use ponos_ring_model::agreement::{self, ChangeId, Changes, Proposal};
-use ponos_ring_model::command::{Order, Outcome};
-use ponos_ring_model::layout::{Layout, Member, Sizes, Tiers};
+use ponos_ring_model::commands::command::{Order, Outcome};
+use ponos_ring_model::data::agreement::{self, ChangeId, Changes, Proposal};
+use ponos_ring_model::data::page::{self, Place, Wanted};
+use ponos_ring_model::data::record::{Key, More, Record};
+use ponos_ring_model::data::seen::Span;
+use ponos_ring_model::data::siblings::{Sibling, Siblings};
+use ponos_ring_model::data::stamp::{Stamp, Version};
+use ponos_ring_model::membership::layout::{Layout, Member, Sizes, Tiers};
+use ponos_ring_model::membership::placement::Seat;
+use ponos_ring_model::membership::view::{View, ViewId};
+use ponos_ring_model::membership::vote::{Agreed, Ballot};
 use ponos_ring_model::message::{Beat, Body, Echo, FIRST_PROTOCOL, Load, Loss, Message, Page, Pull, Round};
-use ponos_ring_model::page::{self, Place, Wanted};
-use ponos_ring_model::placement::Seat;
-use ponos_ring_model::record::{Key, More, Record};
-use ponos_ring_model::seen::Span;
-use ponos_ring_model::siblings::{Sibling, Siblings};
-use ponos_ring_model::stamp::{Stamp, Version};
-use ponos_ring_model::view::{View, ViewId};
-use ponos_ring_model::vote::{Agreed, Ballot};
 
 use super::frame::{self, Asked, Ending, Roots, Vote};
 

@@ -39,8 +39,8 @@ use ponos_base::rt::Tasks;
 use ponos_base::time::{self, Instant};
 use ponos_model::error::{Error, Result};
 use ponos_ring_model::PeerId;
+use ponos_ring_model::membership::view::ViewId;
 use ponos_ring_model::message::Message;
-use ponos_ring_model::view::ViewId;
 use tonic::Status;
 
 use self::directory::Directory;

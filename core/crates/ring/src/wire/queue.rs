@@ -198,9 +198,9 @@ mod tests {
     use super::super::convert_tests::messages;
     use super::Urgency::{Now, Soon};
     use super::*;
+    use ponos_ring_model::data::record::Record;
+    use ponos_ring_model::data::stamp::{Stamp, Version};
     use ponos_ring_model::message::Round;
-    use ponos_ring_model::record::Record;
-    use ponos_ring_model::stamp::{Stamp, Version};
 
     fn large_write(bytes: usize) -> Message {
         let record = Record::plain(Version::default(), Some(vec![0; bytes].into()), None);

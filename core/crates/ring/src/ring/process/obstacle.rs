@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ponos_ring_model::PeerId;
-use ponos_ring_model::company::THERE;
+use ponos_ring_model::liveness::THERE;
 use ponos_ring_model::message::Loss;
 use ponos_ring_model::peer::{Input, Presence};
 

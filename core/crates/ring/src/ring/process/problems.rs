@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use ponos_base::time::{self, Instant};
 use ponos_model::error::{Error, ErrorKind};
-use ponos_ring_model::layout::{Sizes, Tiers};
+use ponos_ring_model::membership::layout::{Sizes, Tiers};
 use ponos_ring_model::message::{Beat, FIRST_PROTOCOL};
 
 use super::Process;

@@ -11,11 +11,11 @@ use ponos_base::url::{Lost, PeerUrl, Role};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_model::hash::stable;
-use ponos_ring_model::layout::Sizes;
+use ponos_ring_model::membership::layout::Sizes;
+use ponos_ring_model::membership::placement::Seat;
+use ponos_ring_model::membership::view::majority;
 use ponos_ring_model::message::Loss;
 use ponos_ring_model::peer::{Report, Rules};
-use ponos_ring_model::placement::Seat;
-use ponos_ring_model::view::majority;
 use tokio::sync::mpsc;
 
 use super::super::checks::{check_protection, count_others};

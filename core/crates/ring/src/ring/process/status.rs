@@ -1,10 +1,10 @@
 //! The status of a peer, and the owners of keys.
 
 use ponos_ring_model::PartitionId;
-use ponos_ring_model::layout::Member;
+use ponos_ring_model::data::record::Key;
+use ponos_ring_model::membership::layout::Member;
 use ponos_ring_model::message::Load;
 use ponos_ring_model::peer::Pulled;
-use ponos_ring_model::record::Key;
 
 use super::super::{MemberInfo, Owners, RingStatus};
 use super::{CHANCE, Process};

@@ -11,8 +11,8 @@ use ponos_base::time;
 use ponos_model::call::{CancelLevel, Interrupt, Stage};
 use ponos_model::error::{Error, ErrorKind, Result, excerpt};
 use ponos_model::limits::check_wrapped;
+use ponos_ring_model::commands::stateful::{Applied, Apply, Failure, Mode, State, Step, Stepped};
 use ponos_ring_model::peer::Input;
-use ponos_ring_model::stateful::{Applied, Apply, Failure, Mode, State, Step, Stepped};
 use tokio::sync::oneshot;
 
 use super::super::invocation::{Calls, Command, Invocation};

@@ -1,0 +1,5 @@
+//! Follows the primaries of Sentinel and Cluster.
+
+pub(super) mod cluster;
+pub(super) mod cluster_clock;
+pub(super) mod sentinel;

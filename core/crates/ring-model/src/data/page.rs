@@ -1,0 +1,70 @@
+//! Pages of keys, in the order of partitions and keys.
+
+use std::ops::Range;
+
+use super::record::{Key, Record};
+use super::stored::Held;
+use crate::PartitionId;
+use crate::membership::layout::Sizes;
+
+/// About how many bytes a page has at most.
+const FULL: usize = 1 << 20;
+
+/// A place among all keys: behind this key of a partition.
+pub type Place = (PartitionId, Key);
+
+/// What is to be listed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Wanted {
+    /// Where the page begins.
+    pub after: Place,
+    /// How its keys begin.
+    pub prefix: Key,
+    /// How many keys there may be at most.
+    pub most: usize,
+    /// Whether the values are wanted too. If not, they are empty.
+    pub values: bool,
+}
+
+/// Some keys with their records, in order.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Page {
+    /// The keys; in the answer of an owner also those that were deleted.
+    pub records: Vec<(Key, Record)>,
+    /// Where the next page begins; none if there is no more.
+    pub next: Option<Place>,
+}
+
+impl Wanted {
+    /// The partitions that the page may come to.
+    #[must_use]
+    pub fn partitions(&self, sizes: Sizes) -> Range<PartitionId> {
+        let tier = sizes.tier_of(&self.prefix);
+        tier.start.max(self.after.0)..tier.end
+    }
+
+    /// The page that an owner has, of partitions in their order.
+    pub fn find<'a, R>(&self, partitions: impl Iterator<Item = (PartitionId, R)>) -> Page
+    where
+        R: Iterator<Item = &'a Held>,
+    {
+        let (mut page, mut bytes) = (Page::default(), 0);
+        for (partition, records) in partitions {
+            let is_behind = |key: &[u8]| (partition, key) > (self.after.0, &self.after.1[..]);
+            let mut found: Vec<_> = records
+                .filter(|held| held.key().starts_with(&self.prefix) && is_behind(held.key()))
+                .collect();
+            found.sort_by_key(|held| held.key());
+            for (key, record) in found.into_iter().map(Held::entry) {
+                if page.records.len() >= self.most || bytes >= FULL {
+                    return page;
+                }
+                let record = record.listed(self.values);
+                bytes += key.len() + record.size();
+                page.records.push((key.clone(), record));
+                page.next = Some((partition, key));
+            }
+        }
+        Page { next: None, ..page }
+    }
+}

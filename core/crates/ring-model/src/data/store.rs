@@ -1,0 +1,270 @@
+//! What a peer holds of one partition, with sums by which two peers find out where they differ.
+//!
+//! Guarantees: a record is replaced by newer ones only, in whatever order they come; one with several values is put together with them.
+//! Two partitions with equal sums hold the same records (unless two hashes of 64 bits collide).
+//!
+//! A write changes one of [`LEAVES`] sums, and costs two hashes. Sums and not XOR: there, what is in twice is not in at all.
+
+use super::record::{Key, LINGER, Rank, Record};
+use super::stamp::Stamp;
+use super::stored::Held;
+use super::table::Table;
+use ponos_model::hash::{mix, stable};
+
+/// How many parts a partition is compared by. Each has an equal range of hashes.
+pub const LEAVES: usize = 64;
+
+/// How many hashes belong to a part.
+const SPAN: u64 = u64::MAX / LEAVES as u64 + 1;
+
+/// The records of one partition.
+#[derive(Clone, Debug)]
+pub struct Partition {
+    records: Table,
+    leaves: [u64; LEAVES],
+    /// When it was changed last, by the clock of its holder.
+    changed: u64,
+    /// About how many bytes of memory its records take.
+    bytes: usize,
+    /// No value expires before this time.
+    expires: u64,
+}
+
+/// About how many bytes a record takes beside its key and its values.
+const OWN: usize = 128;
+
+impl Default for Partition {
+    fn default() -> Self {
+        Self { records: Table::default(), leaves: [0; LEAVES], changed: 0, bytes: 0, expires: u64::MAX }
+    }
+}
+
+/// The part that a hash belongs to.
+#[must_use]
+pub const fn leaf(hash: u64) -> usize {
+    (hash / SPAN) as usize
+}
+
+fn term(hash: u64, (version, ballot): Rank) -> u64 {
+    let of = |hash, stamp: Stamp, by| mix(hash ^ mix(stamp.number() ^ mix(by)));
+    let written = of(hash ^ u64::from(version.change), version.stamp, version.by);
+    ballot.map_or(written, |ballot| of(written ^ ballot.view, ballot.stamp, ballot.by))
+}
+
+impl Partition {
+    /// About how many bytes of memory a record takes.
+    #[must_use]
+    pub fn size_of(held: &Held) -> usize {
+        OWN + held.size()
+    }
+
+    /// The record of a key.
+    #[must_use]
+    pub fn get(&self, key: &Key) -> Option<Record> {
+        self.records.get(stable(key), key).map(Held::record)
+    }
+
+    /// The rank of that record.
+    #[must_use]
+    pub fn rank_of(&self, key: &Key) -> Option<Rank> {
+        self.records.get(stable(key), key).map(Held::rank)
+    }
+
+    /// Of a record and the one that is held for its key: the older one, if it has a ledger that the newer one does not come from.
+    #[must_use]
+    pub fn replaced<'a>(&'a self, key: &Key, record: &'a Record) -> Option<&'a Record> {
+        let held = self.records.get(stable(key), key)?;
+        let (version, _) = held.rank();
+        if version.has_origin_of(record.version) || record.change_of(version).is_some() {
+            None
+        } else if version < record.version {
+            held.with_ledger()
+        } else {
+            record.ledger().map(|_| record)
+        }
+    }
+
+    /// Takes in a record, unless it has one that is as new. Whether it did.
+    pub fn put(&mut self, key: &Key, record: Record, now: u64) -> bool {
+        let hash = stable(key);
+        let held = self.records.get(hash, key);
+        let before = held.map(Held::rank);
+        let merged = held.and_then(|held| held.merged(&record));
+        let freed = held.map_or(0, Self::size_of);
+        let is_known = match &merged {
+            Some(merged) => before == Some(merged.rank()),
+            None => before >= Some(record.rank()),
+        };
+        if is_known {
+            return false;
+        }
+        let record = merged.unwrap_or(record);
+        let sum = &mut self.leaves[leaf(hash)];
+        let old = before.map_or(0, |rank| term(hash, rank));
+        *sum = sum.wrapping_sub(old).wrapping_add(term(hash, record.rank()));
+        self.expires = self.expires.min(record.next_expiry().unwrap_or(u64::MAX));
+        let held = Held::new(key, record, now);
+        self.bytes = self.bytes - freed + Self::size_of(&held);
+        self.records.insert(hash, held);
+        self.changed = now;
+        true
+    }
+
+    /// When it was changed last.
+    #[must_use]
+    pub const fn changed(&self) -> u64 {
+        self.changed
+    }
+
+    /// The sums of its parts.
+    #[must_use]
+    pub const fn leaves(&self) -> &[u64; LEAVES] {
+        &self.leaves
+    }
+
+    /// One sum of all.
+    #[must_use]
+    pub fn root(&self) -> u64 {
+        self.leaves.iter().fold(0, |root, leaf| mix(root ^ leaf))
+    }
+
+    /// All records of one part whose hashes are not before `from`, with their hashes.
+    pub fn list(&self, part: usize, from: u64) -> impl Iterator<Item = (u64, &Held)> {
+        let first = part as u64 * SPAN;
+        self.records.between(from.max(first), first + (SPAN - 1))
+    }
+
+    /// All records, in an order that is the same on all peers.
+    pub fn iter(&self) -> impl Iterator<Item = &Held> {
+        self.records.iter()
+    }
+
+    /// How many records there are, those of deleted keys included.
+    #[must_use]
+    pub fn len(&self) -> usize {
+        self.records.len()
+    }
+
+    /// About how many bytes of memory they take.
+    #[must_use]
+    pub const fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    /// Whether there is none.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.records.is_empty()
+    }
+
+    /// Forgets all that is here since before `time`. Each write renews a record with several values: of these it forgets those that were
+    /// `written` before that moment. A key keeps the values from its `oldest_pinned` write on.
+    pub fn drop_old(
+        &mut self,
+        (time, written): (u64, Stamp),
+        oldest_pinned: impl Fn(&[u8]) -> Option<Stamp>,
+    ) {
+        let (mut rests, changed) = (Vec::new(), self.changed);
+        self.retain(|held| {
+            let written = match oldest_pinned(held.key()) {
+                Some(pinned) => pinned.min(written),
+                None if held.since() < time => return false,
+                None => written,
+            };
+            let Some(rest) = held.siblings_since(written) else { return true };
+            rests.push((Key::copy_from_slice(held.key()), rest, held.since()));
+            false
+        });
+        for (key, record, since) in rests {
+            self.put(&key, record, since);
+        }
+        self.changed = changed;
+    }
+
+    /// Whether a value may have expired that is still stored.
+    #[must_use]
+    pub const fn has_expired(&self, now: Stamp) -> bool {
+        self.expires <= now.ms()
+    }
+
+    /// Frees the values that have expired. The record of a single value stays as that of a deleted key, with the same rank: so no sum
+    /// changes. One of several values counts as replaced. Of a key that `is_transient`, nothing stays once it has lapsed.
+    pub fn drop_expired(&mut self, now: Stamp, is_transient: impl Fn(&[u8]) -> bool) {
+        self.expires = u64::MAX;
+        let mut has_lapsed = false;
+        let (mut rests, changed) = (Vec::new(), self.changed);
+        for held in self.records.iter_mut() {
+            if is_transient(held.key())
+                && let Some(since) = held.gone_since(now)
+            {
+                if held.has_lapsed(now) {
+                    has_lapsed = true;
+                } else {
+                    self.expires = self.expires.min(since + LINGER);
+                }
+                continue;
+            }
+            let Some(end) = held.expires() else { continue };
+            if end > now.ms() {
+                self.expires = self.expires.min(end);
+                continue;
+            }
+            let record = held.record();
+            if let Some(siblings) = record.siblings() {
+                rests.push((Key::copy_from_slice(held.key()), siblings.without_expired(now), held.since()));
+                continue;
+            }
+            let rest = Held::new(held.key(), Record { value: None, ..record }, held.since());
+            self.bytes -= Self::size_of(held) - Self::size_of(&rest);
+            *held = rest;
+        }
+        for (key, siblings, since) in rests {
+            self.put(&key, Record::beside(siblings), since);
+        }
+        if has_lapsed {
+            self.retain(|held| !(is_transient(held.key()) && held.has_lapsed(now)));
+        }
+        self.changed = changed;
+    }
+
+    /// Forgets the record of a key if it `is_spent`.
+    pub fn remove_if(&mut self, key: &Key, is_spent: impl Fn(&Held) -> bool) {
+        let hash = stable(key);
+        if self.records.get(hash, key).is_some_and(is_spent)
+            && let Some(held) = self.records.remove(hash, key)
+        {
+            let sum = &mut self.leaves[leaf(hash)];
+            *sum = sum.wrapping_sub(term(hash, held.rank()));
+            self.bytes -= Self::size_of(&held);
+        }
+    }
+
+    /// Forgets the records that do not stay.
+    pub fn retain(&mut self, mut stays: impl FnMut(&Held) -> bool) {
+        let (leaves, bytes) = (&mut self.leaves, &mut self.bytes);
+        self.records.retain(|hash, held| {
+            let stays = stays(held);
+            if !stays {
+                let sum = &mut leaves[leaf(hash)];
+                *sum = sum.wrapping_sub(term(hash, held.rank()));
+                *bytes -= Self::size_of(held);
+            }
+            stays
+        });
+    }
+
+    /// Forgets keys without a value that have none since before `old`, and that are here since before `known`: by then all
+    /// others that matter must have known of it. Returns how many.
+    pub fn collect(&mut self, now: Stamp, old: u64, known: u64) -> usize {
+        let before = self.records.len();
+        self.retain(|held| {
+            let is_old = held.gone_since(now).is_some_and(|since| since < old);
+            !is_old || held.since() >= known
+        });
+        before - self.records.len()
+    }
+}
+
+#[cfg(test)]
+#[path = "store_tests.rs"]
+mod tests;

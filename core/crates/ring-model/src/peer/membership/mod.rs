@@ -1,0 +1,8 @@
+//! How a peer takes part in changes of the members.
+
+pub(super) mod leave;
+pub(super) mod loss;
+pub(super) mod meet;
+pub(super) mod next_view;
+pub(super) mod removed;
+pub(super) mod voting;

@@ -1,0 +1,4 @@
+//! What an operator changes.
+
+pub(super) mod edit;
+pub(super) mod redrive;
