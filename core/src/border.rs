@@ -3,8 +3,8 @@
 pub use ponos_base::handler::{Condition, Fetched};
 pub use ponos_base::metrics::set_metering;
 pub use ponos_base::rt::as_blocking_caller;
-pub use ponos_model::call::StopReason;
 pub use ponos_model::error::{excerpt, quoted};
+pub use ponos_model::handler::call::StopReason;
 pub use ponos_pool_model::pool::durable::idleness::Branches;
 
 pub use crate::pool::durable::calls::once::{FunctionEnd, FunctionStart, NextAction};

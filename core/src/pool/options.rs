@@ -162,7 +162,7 @@ impl PoolOptions {
         if !self.slots.is_power_of_two() || self.slots > 1 << 16 {
             return Err(Error::invalid(format!("slots={} must be a power of two up to 65536", self.slots)));
         }
-        ponos_model::lease::check(self.lease)?;
+        ponos_model::handler::lease::check(self.lease)?;
         name::check_codec(&self.codec)
     }
 }

@@ -39,7 +39,7 @@ mod sink;
 mod task;
 
 pub use ponos_base::handler::Cancellation;
-pub use ponos_model::call::CancelLevel;
+pub use ponos_model::handler::call::CancelLevel;
 pub use ponos_model::stream::bookmark::Bookmark;
 pub use ponos_model::stream::cursor::Gap;
 pub use ponos_model::stream::log::{Retention, WhenBehind};

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use ponos_model::error::{Error, Result, quoted};
-use ponos_model::lease;
+use ponos_model::handler::lease;
 use ponos_model::limits::CALL;
 use ponos_model::name;
 use ponos_model::policy::{Policy, Ttl};

@@ -14,10 +14,10 @@ use ponos_store::machine::{Answer, Command};
 use ponos_store::transaction::Moment;
 use tokio::sync::oneshot;
 
-use crate::bell::Bell;
+use crate::client::bell::Bell;
+use crate::client::lane::{Job, behind};
 use crate::clock::Clock;
 use crate::driver::Driver;
-use crate::lane::{Job, behind};
 use crate::reader::{Hints, Rows};
 use crate::server::{Fetched, Need, Purpose, Server};
 use crate::shared::Shared;

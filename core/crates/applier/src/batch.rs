@@ -18,7 +18,7 @@ use crate::server::{Flags, Submitted};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Fitness {
     pub(crate) rank: Rank,
-    /// See [`Speed::delay_ms`](crate::speed::Speed::delay_ms).
+    /// See [`Speed::delay_ms`](crate::client::speed::Speed::delay_ms).
     pub(crate) delay_ms: u64,
 }
 

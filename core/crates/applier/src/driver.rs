@@ -12,13 +12,13 @@ use ponos_store::notice::{self, Channel};
 
 use crate::applier::Applier;
 use crate::batch::{self, Fitness, Outcome, Outcomes, Rank};
-use crate::deferrals::Deferrals;
-use crate::lane::Lane;
-use crate::outbox::Outbox;
-use crate::pace::{Pace, Step};
+use crate::client::deferrals::Deferrals;
+use crate::client::lane::Lane;
+use crate::client::outbox::Outbox;
+use crate::client::pace::{Pace, Step};
+use crate::client::speed::Speed;
 use crate::server::{Continuity, Flags, Head, Interest, KEPT, Mark, NOBODY, Poll, PollMode, Polled, VACANT};
 use crate::shared::Shared;
-use crate::speed::Speed;
 
 mod commits;
 

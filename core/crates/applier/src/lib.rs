@@ -11,30 +11,25 @@ pub mod announcement;
 mod applier;
 mod backend;
 mod batch;
-mod bell;
 mod cache;
 mod changes;
+mod client;
 mod clock;
 mod crowd;
-mod deferrals;
 mod draft;
 mod driver;
-mod lane;
 #[cfg(any(test, feature = "testkit"))]
 pub mod model;
 mod offers;
-mod outbox;
-mod pace;
 mod queue;
 mod readahead;
 mod reader;
 pub mod server;
 mod shared;
-mod speed;
 mod turn;
 
 pub use backend::Remote;
-pub use bell::Bell;
+pub use client::bell::Bell;
 
 #[cfg(test)]
 mod cache_tests;

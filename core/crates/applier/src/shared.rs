@@ -7,9 +7,9 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use ponos_store::backend::Subscriber;
 
-use crate::bell::Bell;
+use crate::client::bell::Bell;
+use crate::client::lane::Job;
 use crate::clock::Clock;
-use crate::lane::Job;
 use crate::server::Server;
 
 pub(crate) struct Shared {

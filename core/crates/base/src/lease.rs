@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use ponos_model::error::Result;
-use ponos_model::lease::Lease as Rules;
+use ponos_model::handler::lease::Lease as Rules;
 use tokio::sync::Notify;
 
 use crate::time::{self, Instant};

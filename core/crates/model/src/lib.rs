@@ -6,15 +6,13 @@
 //! The primitives here are [`map`] and [`stream`]. The other modules are what several primitives use.
 //! The pool and the ring have the crates `ponos-pool-model` and `ponos-ring-model`.
 
-pub mod activity;
 pub mod alarm;
 pub mod backoff;
-pub mod call;
 pub mod clock;
 pub mod error;
 pub mod format;
+pub mod handler;
 pub mod hash;
-pub mod lease;
 pub mod limits;
 pub mod map;
 pub mod name;
@@ -25,7 +23,6 @@ pub mod policy;
 pub mod samples;
 pub mod store_time;
 pub mod stream;
-pub mod suspect;
 pub mod topology;
 pub mod why;
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use ponos_model::call::{CancelLevel, Interrupt};
 use ponos_model::error::Result;
+use ponos_model::handler::call::{CancelLevel, Interrupt};
 use ponos_pool_model::pool::command::Command;
 use ponos_pool_model::pool::durable::idleness::Branches;
 use ponos_pool_model::pool::durable::journal::Journal;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use ponos_base::time;
-use ponos_model::call::{CancelLevel, PATIENCE, Stage};
+use ponos_model::handler::call::{CancelLevel, PATIENCE, Stage};
 use ponos_pool_model::pool::durable::idleness::{
     Branches, Idleness, RUNNING_BRANCH_MS, SETTLE_MS, Stop, UNSEEN_BRANCH_MS,
 };

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use ponos_base::time;
 use ponos_macros::boxed;
-use ponos_model::call::{Calls, CancelLevel};
 use ponos_model::error::{Error, ErrorKind, Result};
+use ponos_model::handler::call::{Calls, CancelLevel};
 use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::durable::journal::{Journal, Wait};
 use ponos_pool_model::pool::task::Outcome;

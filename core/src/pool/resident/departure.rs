@@ -4,7 +4,7 @@ use std::convert::Infallible;
 use std::future::pending;
 
 use ponos_macros::boxed;
-use ponos_model::call::CancelLevel;
+use ponos_model::handler::call::CancelLevel;
 use ponos_pool_model::pool::task::Outcome;
 
 use crate::pool::worker::run::{Control, Run};

@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use ponos_macros::boxed;
-use ponos_model::call::{CancelLevel, Interrupt};
 use ponos_model::error::{Error, Result};
+use ponos_model::handler::call::{CancelLevel, Interrupt};
 use ponos_pool_model::pool::command::{Command, Receive, Received, Reply};
 use ponos_pool_model::pool::task::{Message, Outcome};
 use ponos_pool_model::pool::wire::Wire;

@@ -5,8 +5,8 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ponos_model::call::Interrupt;
 use ponos_model::error::Result;
+use ponos_model::handler::call::Interrupt;
 use ponos_pool_model::pool::command::Command;
 use ponos_pool_model::pool::task::Outcome;
 

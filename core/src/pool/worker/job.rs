@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use ponos_base::handler::Cancellation;
 use ponos_base::time;
-use ponos_model::call::CancelLevel;
 use ponos_model::error::Result;
+use ponos_model::handler::call::CancelLevel;
 
 use super::run::Run;
 use super::runner::Runner;

@@ -14,8 +14,8 @@ use ponos_base::handler::{Cancellation, Condition, Finished, Host, PANICKED, Per
 use ponos_base::rt::{Gate, Tasks, span};
 use ponos_base::time;
 use ponos_macros::boxed;
-use ponos_model::call::{CancelLevel, Terms, must_stop};
 use ponos_model::error::{Error, ErrorKind, Result};
+use ponos_model::handler::call::{CancelLevel, Terms, must_stop};
 use tokio::sync::watch;
 use tracing::Instrument;
 

@@ -7,8 +7,8 @@ use std::sync::Weak;
 use ponos_base::time;
 use ponos_engine::crash_points::Visit;
 use ponos_macros::boxed;
-use ponos_model::call::{CancelLevel, PATIENCE};
 use ponos_model::error::{Error, ErrorKind, Result};
+use ponos_model::handler::call::{CancelLevel, PATIENCE};
 
 use super::{Answer, Delivery, Inner, Ticket};
 use crate::stream::acks::AckKind;

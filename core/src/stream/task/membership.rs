@@ -7,7 +7,7 @@ use ponos_base::rt::Tasks;
 use ponos_base::time;
 use ponos_engine::stream::GroupEngine;
 use ponos_model::error::Result;
-use ponos_model::lease::LEASE;
+use ponos_model::handler::lease::LEASE;
 use ponos_model::stream::group::{Group, Request};
 use tokio::sync::Notify;
 

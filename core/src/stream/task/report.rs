@@ -3,8 +3,8 @@
 use ponos_base::host::this_host;
 use ponos_base::time;
 use ponos_macros::boxed;
-use ponos_model::activity::REPORT;
 use ponos_model::error::Result;
+use ponos_model::handler::activity::REPORT;
 use ponos_model::samples::{PERIOD, Samples};
 use ponos_model::stream::group::{Activity, Edit, Request};
 

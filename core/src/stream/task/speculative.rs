@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use ponos_base::time::{self, Instant};
 use ponos_model::error::Result;
-use ponos_model::lease::LEASE;
+use ponos_model::handler::lease::LEASE;
 use ponos_model::stream::cursor::Cursor;
 use ponos_model::stream::group::{Answer, Place, Request, Taking};
 use ponos_model::stream::record::EventId;

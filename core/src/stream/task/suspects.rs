@@ -1,8 +1,8 @@
 //! Which of the events that were in crashes a consumer takes: see `model/suspect.rs`.
 
+use ponos_model::handler::suspect::{SUSPECTS, Suspicion};
 use ponos_model::stream::crashes::Crashes;
 use ponos_model::stream::group::Place;
-use ponos_model::suspect::{SUSPECTS, Suspicion};
 
 use super::Task;
 

@@ -12,7 +12,7 @@ use super::{Asked, Driver};
 use crate::announcement::Announcement;
 use crate::applier::FULL_LOAD_ROWS;
 use crate::changes::Load;
-use crate::lane::Lane;
+use crate::client::lane::Lane;
 use crate::queue::Admits;
 use crate::server::{Commit, Flags, Inbox, Interest, Mark, NOBODY, Need, PollMode, Polled, Purpose};
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::task::Poll;
 use std::time::Duration;
 
-use ponos_model::call::{CallId, Calls, CancelLevel, Interrupt, Stage, Status, Terms};
+use ponos_model::handler::call::{CallId, Calls, CancelLevel, Interrupt, Stage, Status, Terms};
 use tokio::sync::watch;
 
 use super::runtime::{Entry, Runtime};

@@ -3,7 +3,7 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
-use ponos_model::call::{CancelLevel, PATIENCE, StopReason, Terms};
+use ponos_model::handler::call::{CancelLevel, PATIENCE, StopReason, Terms};
 
 use super::runtime::{Condition, Entry, Host, Runtime};
 use super::{End, TARGET, Work};

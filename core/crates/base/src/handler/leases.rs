@@ -3,7 +3,7 @@
 use std::convert::Infallible;
 use std::sync::Arc;
 
-use ponos_model::call::{CancelLevel, Interrupt, Terms};
+use ponos_model::handler::call::{CancelLevel, Interrupt, Terms};
 
 use super::runtime::{KnownLease, Runtime, State};
 use super::{Permit, Work};

@@ -13,8 +13,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures_util::FutureExt;
-use ponos_model::call::{CancelLevel, Status, must_stop};
 use ponos_model::error::Error;
+use ponos_model::handler::call::{CancelLevel, Status, must_stop};
 use tokio::sync::watch;
 
 pub use self::call::{Call, Permit};

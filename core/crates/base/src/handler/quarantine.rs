@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ponos_model::suspect::Suspicion;
+use ponos_model::handler::suspect::Suspicion;
 use tokio::sync::watch;
 
 /// How many suspects of each degree run.

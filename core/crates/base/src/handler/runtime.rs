@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use foldhash::HashMap;
 use parking_lot::Mutex;
-use ponos_model::call::{CallId, Calls, CancelLevel, Now, Stage, Status, StopReason};
+use ponos_model::handler::call::{CallId, Calls, CancelLevel, Now, Stage, Status, StopReason};
 use tokio::sync::{Notify, watch};
 
 use super::{End, TARGET, Work};

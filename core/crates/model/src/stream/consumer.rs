@@ -12,9 +12,9 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use foldhash::fast::RandomState;
 
 use super::group::{Activity, LaneId, Place};
-use crate::activity::{REPORT, Runs};
 use crate::backoff;
-use crate::suspect::Suspects;
+use crate::handler::activity::{REPORT, Runs};
+use crate::handler::suspect::Suspects;
 
 /// What belongs together in a group with order: the hash of a key.
 pub type KeyHash = u64;

@@ -1,6 +1,6 @@
 //! The crashes that a pending event has been in. A consumer dies with all that it has fetched, so a crash alone gives no event up.
 
-use crate::suspect::Suspicion;
+use crate::handler::suspect::Suspicion;
 
 /// The ranks at which an event runs with few other suspects, as the only one, and alone if it is its last delivery.
 const FEW: u8 = 2;

@@ -24,7 +24,7 @@ use super::failures::Failures;
 use super::ranges::{Held, Ranges};
 pub use super::settings::LaneId;
 use super::settings::Settings;
-use crate::lease::LEASE;
+use crate::handler::lease::LEASE;
 
 /// Names a consumer of a group: drawn by chance for each membership.
 pub type ConsumerId = u64;
@@ -62,7 +62,7 @@ pub struct Lane {
 /// A consumer of the group.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct Member {
-    /// How many heartbeats it has sent: see [`crate::lease`].
+    /// How many heartbeats it has sent: see [`crate::handler::lease`].
     pub beat: u64,
     /// The length of its lease in milliseconds, unless it is the default.
     pub lease: Option<u64>,

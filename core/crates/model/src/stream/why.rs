@@ -7,8 +7,8 @@ use super::group::{Activity, ConsumerId, Group, Pending};
 use super::lineage::Lineage;
 use super::record::{EventId, Record};
 use super::settings::{Order, Settings};
-use crate::activity::{REPORT, comparison, is_hung};
 use crate::error::{excerpt, quoted};
+use crate::handler::activity::{REPORT, comparison, is_hung};
 use crate::why::{WaitCause, Why, rounded};
 
 /// The causes that need an operator while a group runs, the most urgent first.

@@ -2,7 +2,7 @@
 
 use super::super::group::{Edit, Request, Settling, Taking};
 use super::*;
-use crate::lease::LEASE;
+use crate::handler::lease::LEASE;
 
 const NOW: u64 = 100_000;
 

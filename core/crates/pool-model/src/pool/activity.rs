@@ -19,7 +19,7 @@ structs! {
         pub signs: Vec<(u64, u64)>,
     }
 
-    /// The latest runs of a kind on one worker: see [`Runs`](ponos_model::activity::Runs).
+    /// The latest runs of a kind on one worker: see [`Runs`](ponos_model::handler::activity::Runs).
     pub struct KindActivity {
         /// The kind.
         pub kind: SmolStr,

@@ -1,8 +1,8 @@
 //! The records that the machine reads and writes. [`keys`](super::keys) says where each is.
 
 use bytes::Bytes;
-pub use ponos_model::suspect::SUSPECTS;
-use ponos_model::suspect::Suspicion;
+pub use ponos_model::handler::suspect::SUSPECTS;
+use ponos_model::handler::suspect::Suspicion;
 use smol_str::SmolStr;
 
 use super::activity::Activity;

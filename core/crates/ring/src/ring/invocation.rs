@@ -7,7 +7,7 @@ use futures_util::future::BoxFuture;
 use parking_lot::Mutex;
 use ponos_base::handler::{Cancellation, End, Permit, Runtime, Work};
 use ponos_base::time::{self, Instant};
-use ponos_model::call::{CancelLevel, Interrupt, Terms};
+use ponos_model::handler::call::{CancelLevel, Interrupt, Terms};
 
 use super::key_state::KeyState;
 

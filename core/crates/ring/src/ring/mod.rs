@@ -20,9 +20,7 @@
 mod channel;
 mod checks;
 mod command;
-mod counting;
 mod deadline;
-mod entries;
 mod events;
 mod hosted;
 mod inbox;
@@ -32,12 +30,10 @@ mod lag;
 mod leave;
 mod lone_call;
 mod metrics;
-mod multistore;
 mod options;
 mod process;
-mod session;
 mod stateful;
-mod store;
+mod stores;
 
 use std::any::{Any, TypeId};
 use std::collections::HashMap;
@@ -61,25 +57,25 @@ pub use ponos_ring_model::membership::quorum::Level;
 pub use self::channel::{Announcement, Channel};
 pub use self::command::ExecuteOptions;
 use self::deadline::Deadline;
-pub use self::entries::Entries;
 pub use self::events::{RingEvent, RingEventKind};
 pub use self::inbox::{ChannelEvent, PeerId};
 pub use self::invocation::Command;
 pub use self::key_state::KeyState;
-pub use self::multistore::{EditOptions, Multistore};
 pub use self::options::JoinOptions;
 pub use self::process::ChannelPeer;
 pub use self::stateful::ApplyOptions;
-pub use self::store::{
+pub use self::stores::entries::Entries;
+pub use self::stores::multistore::{EditOptions, Multistore};
+pub use self::stores::store::{
     Condition, Counted, Found, IncrOptions, Kept, ReadOptions, Store, StoreOptions, WriteOptions,
 };
 #[doc(hidden)]
 pub use self::{hosted::Registered, invocation::Invocation};
 pub use crate::discovery::{Discovery, Fate};
 
-use self::counting::Counting;
 use self::process::{Handle, Process};
-use self::store::Kind;
+use self::stores::counting::Counting;
+use self::stores::store::Kind;
 
 /// How often it is looked whether the ring is as it should be.
 const AGAIN: Duration = Duration::from_millis(20);

@@ -16,7 +16,7 @@ use tracing::Instrument;
 use super::Store;
 use super::key_state::KeyState;
 use super::process::{Definition, Function};
-use super::store::no_memory;
+use super::stores::store::no_memory;
 
 /// How a command with state is called.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ponos_model::activity::Runs;
+use ponos_model::handler::activity::Runs;
 use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::task::Outcome;
 use smol_str::SmolStr;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use ponos_macros::boxed;
-use ponos_model::activity::REPORT;
 use ponos_model::error::Result;
+use ponos_model::handler::activity::REPORT;
 use ponos_model::samples::{PERIOD, Samples};
 use ponos_pool_model::pool::WorkerId;
 use ponos_pool_model::pool::activity::{Activity, KindActivity};

@@ -16,7 +16,7 @@ pub struct Activity {
     pub oldest: u64,
     /// Since when.
     pub silent_since: u64,
-    /// See [`Runs::longest`](crate::activity::Runs::longest).
+    /// See [`Runs::longest`](crate::handler::activity::Runs::longest).
     pub longest: u64,
     /// How many events it has answered lately, in a minute.
     pub pace: u64,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ponos_model::activity::{REPORT, is_hung};
+use ponos_model::handler::activity::{REPORT, is_hung};
 
 use crate::pool::activity::Notes;
 use crate::pool::keys::{self, Key};

@@ -1,6 +1,6 @@
 //! Tags, keys and limits, by the names that they have in Rust.
 
-use ponos_model::suspect;
+use ponos_model::handler::suspect;
 
 use super::Value;
 use crate::pool::checkpoint::{self, CheckpointKind, CheckpointState};

@@ -1,7 +1,7 @@
 //! The answers about running tasks: why one has not ended, and what it means for those that wait for its place.
 
-use ponos_model::activity::comparison;
 use ponos_model::error::quoted;
+use ponos_model::handler::activity::comparison;
 use ponos_model::why::{WaitCause, Why, rounded};
 
 use super::super::load::{Holders, Judged};

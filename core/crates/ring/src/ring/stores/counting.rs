@@ -26,7 +26,7 @@ const FOLD: Duration = Duration::from_secs(1);
 
 /// The counters of a process.
 #[derive(Default)]
-pub(super) struct Counting {
+pub(crate) struct Counting {
     parts: Parts,
     /// The increments that wait, for each counter that has a write in flight.
     waiting: HashMap<(Key, Options), Vec<Increment>>,
@@ -36,11 +36,11 @@ type Increment = (i64, oneshot::Sender<Result<i64>>);
 
 impl Multistore {
     /// Adds to a counter with the next write, and returns the sum.
-    pub(super) async fn count_up(&self, key: &str, by: i64, options: EditOptions) -> Result<i64> {
+    pub(crate) async fn count_up(&self, key: &str, by: i64, options: EditOptions) -> Result<i64> {
         let (store, (answer, sum)) = (self.store(), oneshot::channel());
         let line = (store.key(key), store.options(options.answers, options.timeout, options.stand_in));
         let shared = &store.ring().shared;
-        let closed = || super::closed().at(NAME, self.name());
+        let closed = || crate::ring::closed().at(NAME, self.name());
         store.ring().peer(|_| ()).map_err(|_| closed())?;
         match shared.counting.lock().waiting.entry(line.clone()) {
             Entry::Occupied(mut waiting) => waiting.get_mut().push((by, answer)),
@@ -126,8 +126,8 @@ impl Multistore {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{ReadOptions, Ring};
     use super::*;
+    use crate::ring::{ReadOptions, Ring};
     use ponos_ring_model::data::seen::Span;
     use ponos_ring_model::data::siblings::{Edit, MOST};
     use ponos_ring_model::data::stamp::Version;

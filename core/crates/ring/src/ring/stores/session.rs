@@ -9,11 +9,11 @@ use ponos_ring_model::membership::quorum::Level;
 use ponos_ring_model::peer::Rules;
 use ponos_ring_model::request::{Done, Op, Options};
 
-use super::Store;
+use crate::ring::Store;
 
 impl Store {
     /// Reads a key from more and more owners, until one of them has this version or a newer one.
-    pub(super) async fn read_at_least(&self, key: &str, least: Version, options: Options) -> Result<Done> {
+    pub(crate) async fn read_at_least(&self, key: &str, least: Version, options: Options) -> Result<Done> {
         const NAME: &str = "store.get";
         let end = time::now() + Duration::from_millis(options.patience);
         let mut options = options;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use ponos_base::time::Instant;
 
 use crate::batch::Rank;
-use crate::bell::Rings;
+use crate::client::bell::Rings;
 use crate::server::VACANT;
 
 const fn ms(count: u64) -> Duration {
@@ -61,7 +61,7 @@ pub(crate) struct Pace {
     pub(crate) busy: Option<Instant>,
     /// The time that the server has spent on its last short poll.
     pub(crate) server_time: Duration,
-    /// When a [deferred poll](crate::deferrals) is due.
+    /// When a [deferred poll](crate::client::deferrals) is due.
     pub(crate) deferred: Option<Instant>,
     /// Whether it has to poll before all else.
     pub(crate) must_poll: bool,

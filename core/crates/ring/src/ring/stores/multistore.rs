@@ -45,11 +45,11 @@ pub struct EditOptions {
 }
 
 impl Multistore {
-    pub(super) const fn new(store: Store) -> Self {
+    pub(crate) const fn new(store: Store) -> Self {
         Self { store }
     }
 
-    pub(super) const fn store(&self) -> &Store {
+    pub(crate) const fn store(&self) -> &Store {
         &self.store
     }
 
@@ -204,7 +204,7 @@ impl Multistore {
         counter::sum(&found, Stamp::at(time::wall_ms())).map_err(|why| self.uncounted(NAME, key, why))
     }
 
-    pub(super) fn uncounted(&self, operation: &'static str, key: &str, why: Uncounted) -> Error {
+    pub(crate) fn uncounted(&self, operation: &'static str, key: &str, why: Uncounted) -> Error {
         let error = match why {
             Uncounted::NoNumber => Error::invalid(format!(
                 "key {} is no counter: it has a value that is no whole number; delete it first",
@@ -217,7 +217,7 @@ impl Multistore {
         error.at(operation, self.name())
     }
 
-    pub(super) async fn found(
+    pub(crate) async fn found(
         &self,
         operation: &'static str,
         key: &str,
@@ -233,7 +233,7 @@ impl Multistore {
     }
 
     /// Writes a value, or deletes, in place of those that are `replaced`.
-    pub(super) async fn write(
+    pub(crate) async fn write(
         &self,
         operation: &'static str,
         key: &str,

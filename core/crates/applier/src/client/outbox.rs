@@ -6,8 +6,8 @@ use ponos_base::time::Instant;
 use ponos_store::machine::sessions::BatchId;
 
 use crate::batch::Outcome;
-use crate::lane::{Job, Lane};
-use crate::pace::Backlog;
+use crate::client::lane::{Job, Lane};
+use crate::client::pace::Backlog;
 
 pub(crate) struct Outbox {
     pub(crate) heartbeats: Lane,

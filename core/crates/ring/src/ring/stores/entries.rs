@@ -65,7 +65,7 @@ impl Store {
     }
 
     /// Where the page behind a key begins, or the first one.
-    pub(super) fn behind(&self, after: &str) -> Result<Place> {
+    pub(crate) fn behind(&self, after: &str) -> Result<Place> {
         if after.is_empty() {
             return Ok(FIRST);
         }
@@ -75,7 +75,7 @@ impl Store {
 
     /// Fetches the next page that has something, and notes where the one behind it begins.
     #[boxed]
-    pub(super) async fn next_page(
+    pub(crate) async fn next_page(
         &self,
         next: &mut Option<Place>,
         values: bool,

@@ -72,7 +72,7 @@ impl StopReason {
 pub struct Now {
     /// By a clock that never goes back.
     pub time: Duration,
-    /// The [term](crate::lease::Lease::term) of the lease, unless that has ended.
+    /// The [term](crate::handler::lease::Lease::term) of the lease, unless that has ended.
     pub term: Option<u64>,
 }
 

@@ -14,7 +14,7 @@ use ponos_store::machine::{Answer, Command};
 use tokio::sync::oneshot;
 
 use crate::batch::{self, Batch, Failure, Fitness, Header, Outcome};
-use crate::pace::Backlog;
+use crate::client::pace::Backlog;
 use crate::server::{Flags, Submitted};
 
 /// A batch ends with the command that reaches one of these.

@@ -22,8 +22,8 @@ use ponos_ring_model::request::{Done, Op, Options, Unmet, Why};
 use tokio::sync::oneshot::Receiver;
 use tracing::Instrument;
 
-use super::process::{Answer, IN_FLIGHT, Process};
-use super::{Owners, Ring};
+use crate::ring::process::{Answer, IN_FLIGHT, Process};
+use crate::ring::{Owners, Ring};
 
 /// Keys and values that the peers of a ring keep together.
 ///
@@ -43,7 +43,7 @@ pub struct Store {
 
 /// How many values a key of a store can have: as the byte between the name of the store and its keys, which is in no name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(crate) enum Kind {
     One = 0,
     Many = 1,
 }
@@ -164,7 +164,7 @@ pub struct Kept {
 }
 
 impl Store {
-    pub(super) fn new(ring: Ring, name: &str, kind: Kind, options: StoreOptions) -> Result<Self> {
+    pub(crate) fn new(ring: Ring, name: &str, kind: Kind, options: StoreOptions) -> Result<Self> {
         name::check(name)?;
         let tier = options.copies.map(|copies| match ring.peer(|peer| peer.copies())? {
             None => Err(Error::unavailable(
@@ -178,7 +178,7 @@ impl Store {
         Ok(Self { tier: tier.transpose()?.flatten(), ring, name: name.to_owned(), kind, options })
     }
 
-    pub(super) const fn ring(&self) -> &Ring {
+    pub(crate) const fn ring(&self) -> &Ring {
         &self.ring
     }
 
@@ -234,7 +234,7 @@ impl Store {
         let answers = self.ring.peer(call).map_err(placed)?;
         let mut found = Vec::with_capacity(answers.len());
         for answer in answers {
-            let done = answer.await.map_err(|_| placed(super::closed()))?;
+            let done = answer.await.map_err(|_| placed(crate::ring::closed()))?;
             found.push(Found::new(done.map_err(|unmet| placed(self.ring.explain(unmet_error(unmet))))?));
         }
         Ok(found)
@@ -261,13 +261,13 @@ impl Store {
         owners.map_err(|error| error.at("store.owners", &self.name))
     }
 
-    pub(super) async fn fetch(&self, wanted: Wanted) -> Result<Page> {
+    pub(crate) async fn fetch(&self, wanted: Wanted) -> Result<Page> {
         let operation = if self.kind == Kind::One { "store.entries" } else { "multistore.page" };
         let placed = |error: Error| error.at(operation, &self.name);
         let options = self.options(None, None, false);
         self.check(operation, options).map_err(placed)?;
         let answer = self.ring.peer(|peer| peer.call(Key::new(), Op::List(wanted), options));
-        let answer = answer.map_err(placed)?.await.map_err(|_| placed(super::closed()))?;
+        let answer = answer.map_err(placed)?.await.map_err(|_| placed(crate::ring::closed()))?;
         Ok(answer.map_err(|unmet| placed(self.ring.explain(unmet_error(unmet))))?.page.unwrap_or_default())
     }
 
@@ -412,12 +412,12 @@ impl Store {
         Ok(self.options(options.answers, options.timeout, options.stand_in))
     }
 
-    pub(super) fn options(&self, answers: Option<Level>, timeout: Option<Duration>, sloppy: bool) -> Options {
+    pub(crate) fn options(&self, answers: Option<Level>, timeout: Option<Duration>, sloppy: bool) -> Options {
         let patience = time::whole_ms(timeout.unwrap_or(self.ring.shared.url.timeout));
         Options { level: answers.or(self.options.answers).unwrap_or(Level::Quorum), sloppy, patience }
     }
 
-    pub(super) async fn call(
+    pub(crate) async fn call(
         &self,
         operation: &'static str,
         key: &str,
@@ -456,7 +456,7 @@ impl Store {
     ) -> Result<Done> {
         let placed = |error: Error| error.at(operation, &self.name);
         // What was given to the peer may have been sent before it ended.
-        let answer = answer.await.map_err(|_| placed(super::closed().with_maybe_applied(writes)))?;
+        let answer = answer.await.map_err(|_| placed(crate::ring::closed().with_maybe_applied(writes)))?;
         let done = answer.map_err(|unmet| placed(self.ring.explain(unmet_error(unmet))))?;
         match done.refused {
             Some(Refusal::RevisionDiffers) => Err(placed(Error::conflict(format!(
@@ -468,7 +468,7 @@ impl Store {
         }
     }
 
-    pub(super) fn check_value(&self, value: &Bytes) -> Result<()> {
+    pub(crate) fn check_value(&self, value: &Bytes) -> Result<()> {
         let (size, most) = (value.len(), self.ring.shared.url.max_value);
         if size > most {
             let message =
@@ -488,7 +488,7 @@ impl Store {
     }
 
     /// The key on the ring. What is in braces is in the user's part, and so decides about the partition in all stores alike.
-    pub(super) fn key(&self, key: &str) -> Key {
+    pub(crate) fn key(&self, key: &str) -> Key {
         let mut whole = BytesMut::with_capacity(self.name.len() + 2 + key.len());
         whole.put_slice(self.tier.as_slice());
         whole.put_slice(self.name.as_bytes());
@@ -510,7 +510,7 @@ impl Found {
     }
 
     /// What a record is for a caller.
-    pub(super) fn of(record: Option<Record>) -> Self {
+    pub(crate) fn of(record: Option<Record>) -> Self {
         let now = Stamp::at(time::wall_ms());
         let live = record.filter(|record| record.value_at(now).is_some());
         let version = live.as_ref().map(|record| record.version);
@@ -532,7 +532,7 @@ impl Condition {
     }
 }
 
-pub(super) fn no_memory() -> Error {
+pub(crate) fn no_memory() -> Error {
     let message = "a peer that would keep the key has reached its max_memory: raise that, let more peers join, or delete keys, whose names take memory for ten minutes more";
     Error::new(ErrorKind::Limited, message)
 }
@@ -562,7 +562,7 @@ fn unmet_error(Unmet { acks, wanted, why, maybe_applied }: Unmet) -> Error {
                 "a store with fewer copies than the ring needs Ponos 0.2 or later on all members: upgrade them first",
             );
         }
-        Why::Closing => return super::closed(),
+        Why::Closing => return crate::ring::closed(),
         Why::Late => format!("{acks} of {wanted} peers have answered in time"),
         Why::Full => {
             let message = format!(

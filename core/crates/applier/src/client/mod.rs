@@ -1,0 +1,8 @@
+//! What every client does, applier or not: it sends its commands and polls for answers.
+
+pub(super) mod bell;
+pub(super) mod deferrals;
+pub(super) mod lane;
+pub(super) mod outbox;
+pub(super) mod pace;
+pub(super) mod speed;
