@@ -13,11 +13,11 @@ pub use metrics::MetricsOptions;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use ponos_base::handler::Quarantine;
 use ponos_base::rt::{Pass, Tasks, set};
 use ponos_base::time;
 use ponos_base::url::{Callers, Deployment, EngineUrl, OpenOptions, Settings};
 use ponos_engine::{ClientStatus, Durability, Engine, memory};
+use ponos_handler::Quarantine;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_model::name;

@@ -9,9 +9,9 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use parking_lot::Mutex;
-use ponos_base::handler::Quarantine;
 use ponos_base::rt::{Gate, Pass};
 use ponos_engine::Engine;
+use ponos_handler::Quarantine;
 use ponos_model::error::{Error, Result};
 use tokio::sync::watch;
 

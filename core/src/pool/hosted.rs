@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 use std::sync::OnceLock;
 
-use ponos_base::handler::{Call, Host, Runtime};
+use ponos_handler::{Call, Host, Runtime};
 use ponos_model::error::Result;
 
 use super::resident::mailbox::Mailbox;

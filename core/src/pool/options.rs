@@ -690,7 +690,7 @@ impl WorkOptions {
         if let Some((name, time)) = times.into_iter().find(|(_, time)| *time < Duration::from_secs(1)) {
             return Err(Error::invalid(format!("{name}={time:?} must be 1s or longer")));
         }
-        ponos_base::handler::check_concurrency(self.concurrency)?;
+        ponos_handler::check_concurrency(self.concurrency)?;
         if self.weight == 0 { Err(Error::invalid("weight=0 must be 1 or more")) } else { Ok(()) }
     }
 }

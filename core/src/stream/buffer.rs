@@ -8,8 +8,8 @@ use std::sync::{Arc, OnceLock};
 
 use foldhash::fast::RandomState;
 use parking_lot::Mutex;
-use ponos_base::lease::Lease;
 use ponos_base::time::{self, Instant};
+use ponos_handler::lease::Lease;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_model::handler::activity::BLOCKED;
 use ponos_model::handler::call::CancelLevel;

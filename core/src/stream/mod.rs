@@ -38,7 +38,7 @@ mod shared;
 mod sink;
 mod task;
 
-pub use ponos_base::handler::Cancellation;
+pub use ponos_handler::Cancellation;
 pub use ponos_model::handler::call::CancelLevel;
 pub use ponos_model::stream::bookmark::Bookmark;
 pub use ponos_model::stream::cursor::Gap;

@@ -8,8 +8,8 @@ use std::fmt::Display;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ponos_base::handler::{Cancellation, check_concurrency};
 use ponos_base::rt::Tasks;
+use ponos_handler::{Cancellation, check_concurrency};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 

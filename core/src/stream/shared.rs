@@ -6,12 +6,12 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use ponos_base::handler::Quarantine;
 use ponos_base::rt::Tasks;
 use ponos_base::time::{self, Instant};
 use ponos_engine::Engine;
 use ponos_engine::step::Home;
 use ponos_engine::stream::{StreamEngine, StreamId, StreamSink, Tail};
+use ponos_handler::Quarantine;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
 use ponos_model::format;

@@ -8,10 +8,10 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use ponos_base::handler::{Runtime, Work};
-use ponos_base::lease::Lease;
 use ponos_base::time;
 use ponos_engine::stream::{GroupEngine, Joined, other_settings};
+use ponos_handler::lease::Lease;
+use ponos_handler::{Runtime, Work};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_model::handler::call::CancelLevel;

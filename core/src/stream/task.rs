@@ -10,10 +10,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use ponos_base::handler::Admission;
 use ponos_base::rt::Tasks;
 use ponos_base::time::{self, Instant};
 use ponos_engine::stream::GroupEngine;
+use ponos_handler::Admission;
 use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_model::policy::Policy;

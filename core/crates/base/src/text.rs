@@ -37,14 +37,12 @@ fn from_utf32(bytes: &[u8], unit: fn([u8; 4]) -> u32) -> Option<String> {
 }
 
 /// Reads a file of settings: certificates, a key, a token or addresses. Returns its lines without the space around them.
-#[cfg(feature = "tls")]
 pub fn read_settings(path: &std::path::Path) -> std::io::Result<String> {
     std::fs::read(path).map(|file| settings_in(&file))
 }
 
 /// Settings are ASCII. So without zeros, marks and undecodable bytes, they are also right in UTF-16 that has no mark, and in files
 /// of several encodings that were joined.
-#[cfg(feature = "tls")]
 pub fn settings_in(file: &[u8]) -> String {
     // Ctrl-Z ends the files that `copy` joins on Windows.
     let noise = ['\0', '\u{feff}', '\u{fffd}', '\u{1a}'];
@@ -53,7 +51,7 @@ pub fn settings_in(file: &[u8]) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
-#[cfg(all(test, feature = "tls"))]
+#[cfg(test)]
 mod tests {
     use super::*;
 

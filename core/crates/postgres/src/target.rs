@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use futures_util::stream::{self, BoxStream, StreamExt};
 use ponos_base::time;
-use ponos_base::tls::{self, Check};
 use ponos_base::url::{Keywords, TlsFiles};
 use ponos_model::error::{Error, ErrorCode, Result, quoted};
+use ponos_net::tls::{self, Check};
 use socket2::TcpKeepalive;
 use tokio_postgres::config::{ChannelBinding, SslMode, SslNegotiation};
 use tokio_postgres::tls::{MakeTlsConnect, TlsConnect};

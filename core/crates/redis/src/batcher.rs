@@ -11,11 +11,11 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use ponos_base::lending::lone_calls::{MAX_ANSWER_WAIT, MAX_BLOCKING_ANSWER_WAIT};
 use ponos_base::rt::take_blocking_permit;
 use ponos_base::time::{self, Instant};
 use ponos_base::url::Callers;
 use ponos_model::error::{Error, Result};
+use ponos_net::lending::lone_calls::{MAX_ANSWER_WAIT, MAX_BLOCKING_ANSWER_WAIT};
 use tokio::sync::oneshot;
 
 use super::args::Args;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ponos_base::handler::first_line;
+use ponos_handler::first_line;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
 use ponos_pool_model::pool::checkpoint::{CANCEL_SIGNAL, EXPIRED, subject};

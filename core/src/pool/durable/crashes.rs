@@ -10,9 +10,9 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use ponos_base::handler::Host;
 use ponos_base::time;
 use ponos_engine::crash_points::{MAX_CRASHES_PER_SUBJECT, Visit};
+use ponos_handler::Host;
 use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_model::handler::call::{PATIENCE, Stage};

@@ -6,8 +6,8 @@
 
 use std::time::Duration;
 
-use ponos_base::handler::Host;
 use ponos_base::time;
+use ponos_handler::Host;
 
 use crate::pool::worker::Worker;
 use crate::pool::worker::job::Job;

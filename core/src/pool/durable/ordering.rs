@@ -4,8 +4,8 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use bytes::Bytes;
-use ponos_base::handler::Host;
 use ponos_base::time;
+use ponos_handler::Host;
 use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_model::handler::call::must_stop;

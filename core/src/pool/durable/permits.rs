@@ -6,8 +6,8 @@ use std::convert::Infallible;
 use std::future::pending;
 use std::time::Duration;
 
-use ponos_base::handler::Condition;
 use ponos_base::time;
+use ponos_handler::Condition;
 use ponos_pool_model::pool::task::Outcome;
 
 use super::state::WAITING_HANDLERS_BYTES;

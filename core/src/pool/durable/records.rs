@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use ponos_base::handler::first_line;
+use ponos_handler::first_line;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, excerpt, quoted};
 use ponos_pool_model::pool::checkpoint::subject;

@@ -1,6 +1,6 @@
 //! Reads the facts from which `model/pool/why.rs` says why a task waits.
 
-use ponos_base::handler::first_line;
+use ponos_handler::first_line;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, excerpt, quoted};
 use ponos_model::why::{WaitCause, Why};

@@ -1,7 +1,7 @@
 //! The members of a pool: its workers in all processes, as the engine lists them.
 
-use ponos_base::host::this_host;
 use ponos_base::time;
+use ponos_handler::host::this_host;
 use ponos_macros::boxed;
 use ponos_model::error::{ErrorKind, Result};
 use ponos_pool_model::pool::activity::Place;

@@ -22,12 +22,12 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
-use ponos_base::handler::Quarantine;
 use ponos_base::retry::Attempts;
 use ponos_base::time;
 use ponos_engine::Engine;
 use ponos_engine::pool::{PoolEngine, PoolId, unreadable};
 use ponos_engine::step::Home;
+use ponos_handler::Quarantine;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_pool_model::pool::command::{Command, Reply};

@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ponos_base::handler::first_line;
 use ponos_base::time;
+use ponos_handler::first_line;
 use ponos_macros::boxed;
 use ponos_model::error::{ErrorKind, Result};
 use ponos_pool_model::pool::WorkerId;

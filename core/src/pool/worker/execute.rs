@@ -7,10 +7,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use ponos_base::handler::{Admission, Host, Permit, first_line};
 use ponos_base::rt::span;
 use ponos_base::time;
 use ponos_base::time::settable::Busy;
+use ponos_handler::{Admission, Host, Permit, first_line};
 use ponos_model::error::{ErrorKind, Result};
 use ponos_model::handler::call::{CancelLevel, Interrupt, PATIENCE, Stage, Terms};
 use ponos_pool_model::pool::command::{Claim, Claimed, End};

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ponos_base::handler::Cancellation;
 use ponos_base::time;
+use ponos_handler::Cancellation;
 use ponos_model::error::Result;
 use ponos_model::handler::call::CancelLevel;
 

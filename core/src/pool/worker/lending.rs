@@ -3,7 +3,7 @@
 use std::pin::Pin;
 use std::sync::{Arc, Weak};
 
-use ponos_base::handler::Condition;
+use ponos_handler::Condition;
 use ponos_pool_model::pool::checkpoint::MAX_CHECKPOINTS;
 
 use super::job::Job;

@@ -3,10 +3,10 @@
 use std::convert::Infallible;
 use std::sync::Arc;
 
-use ponos_base::lease::Duty;
 use ponos_base::time;
 use ponos_engine::Reply;
 use ponos_engine::pool::Topic;
+use ponos_handler::lease::Duty;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_pool_model::pool::activity::Activity;

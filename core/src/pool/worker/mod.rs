@@ -25,7 +25,7 @@ pub use self::done::Done;
 pub use self::handlers::{Handlers, Next};
 pub use self::job::Job;
 
-use ponos_base::handler::Host;
+use ponos_handler::Host;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 

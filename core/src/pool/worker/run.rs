@@ -4,8 +4,8 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
-use ponos_base::handler::{Call, Work};
 use ponos_base::time::settable::Busy;
+use ponos_handler::{Call, Work};
 use ponos_pool_model::pool::TaskId;
 use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::task::{Options, Outcome};

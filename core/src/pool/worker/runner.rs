@@ -13,12 +13,12 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use ponos_base::handler::{Condition, Runtime};
-use ponos_base::lease::Lease;
 use ponos_base::rt::{Tasks, set};
 use ponos_base::time::settable::Busy;
 use ponos_base::time::{self, Instant};
 use ponos_engine::pool::{PoolEngine, PoolSink};
+use ponos_handler::lease::Lease;
+use ponos_handler::{Condition, Runtime};
 use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_model::handler::activity::BLOCKED;

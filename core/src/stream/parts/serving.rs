@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use futures_util::future::{FutureExt, join_all, select_all};
 use parking_lot::Mutex;
-use ponos_base::handler::{End, Fetched};
 use ponos_base::rt::Tasks;
+use ponos_handler::{End, Fetched};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use tokio::sync::Notify;

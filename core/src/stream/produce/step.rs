@@ -82,8 +82,8 @@ impl Part {
 
 /// An event that a step acknowledges.
 pub(crate) struct Ack<'a> {
-    pub(crate) shared: &'a Shared,
-    pub(crate) buffer: &'a DeliveryBuffer,
+    pub(in crate::stream) shared: &'a Shared,
+    pub(in crate::stream) buffer: &'a DeliveryBuffer,
     pub(crate) group: &'a str,
     pub(crate) membership: u64,
     pub(crate) consumer: ConsumerId,

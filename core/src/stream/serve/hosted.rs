@@ -2,7 +2,7 @@
 //!
 //! So nothing of it is ever run by a thread of the core, and an event counts as delivered only when it was fetched.
 
-use ponos_base::handler::{Condition, End, Fetched};
+use ponos_handler::{Condition, End, Fetched};
 use ponos_model::error::Result;
 
 use super::consumer::TERMS;

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ponos_base::handler::{Host, Runtime};
 use ponos_base::time;
+use ponos_handler::{Host, Runtime};
 use ponos_model::error::Result;
 
 use super::{Delivery, Inner, Ticket};

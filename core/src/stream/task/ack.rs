@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use ponos_base::handler::first_line;
 use ponos_base::time;
 use ponos_engine::step::{Outcome, Settlement, Step};
 use ponos_engine::stream::StreamId;
+use ponos_handler::first_line;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_model::hash;

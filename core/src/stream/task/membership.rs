@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use ponos_base::lease::{Duty, Lease};
 use ponos_base::rt::Tasks;
 use ponos_base::time;
 use ponos_engine::stream::GroupEngine;
+use ponos_handler::lease::{Duty, Lease};
 use ponos_model::error::Result;
 use ponos_model::handler::lease::LEASE;
 use ponos_model::stream::group::{Group, Request};

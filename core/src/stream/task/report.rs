@@ -1,7 +1,7 @@
 //! A consumer's reports for operators: its activity, and once a minute a sample of its group. An idle one writes nothing.
 
-use ponos_base::host::this_host;
 use ponos_base::time;
+use ponos_handler::host::this_host;
 use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_model::handler::activity::REPORT;

@@ -50,6 +50,7 @@ pub(crate) fn read(root: &Path, named: &[Named], surface: &mut Surface) -> Resul
             "crates/engine",
             "src",
             "crates/base",
+            "crates/handler",
             "crates/ring",
         ] {
             folder(&root.join("core").join(sources), named, surface, &mut found)

@@ -7,14 +7,16 @@ use crate::scrub::{is_word, scrub, without_tests};
 use crate::tree::{self, Source};
 
 /// The crates whose modules are looked at.
-const CRATES: [&str; 18] = [
+const CRATES: [&str; 20] = [
     "apps/src/",
     "cli/src/",
     "core/src/",
     "core/crates/applier/src/",
     "core/crates/base/src/",
     "core/crates/engine/src/",
+    "core/crates/handler/src/",
     "core/crates/model/src/",
+    "core/crates/net/src/",
     "core/crates/pool-model/src/",
     "core/crates/postgres/src/",
     "core/crates/redis/src/",

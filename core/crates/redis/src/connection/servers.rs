@@ -7,13 +7,13 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use parking_lot::{Mutex, RwLock};
-use ponos_base::lending::lone_calls::LoneCalls;
 use ponos_base::time;
 use ponos_base::url::Callers;
 use ponos_engine::ClientStatus;
 use ponos_engine::health::Access;
 use ponos_model::error::{Error, Result};
 use ponos_model::topology::{Endpoint, Owner, Redirect, Slot, SlotMap, UNKNOWN_HOST};
+use ponos_net::lending::lone_calls::LoneCalls;
 use ponos_ring_model::membership::placement;
 use tokio::sync::{Notify, watch};
 

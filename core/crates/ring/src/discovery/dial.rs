@@ -5,9 +5,9 @@ use std::io;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use ponos_base::time::{self, Instant};
-use ponos_base::tls::Tls;
 use ponos_base::url::{TlsFiles, host_of};
 use ponos_model::error::{Error, Result};
+use ponos_net::tls::Tls;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 

@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::FutureExt;
-use ponos_base::handler::{Host, Runtime};
-use ponos_base::lease::Lease;
 use ponos_base::rt::Tasks;
 use ponos_base::time;
+use ponos_handler::lease::Lease;
+use ponos_handler::{Host, Runtime};
 use ponos_model::error::{Error, ErrorKind, Result, excerpt};
 use ponos_model::limits::check_key;
 use ponos_model::name;

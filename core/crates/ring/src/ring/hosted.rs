@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use ponos_base::handler::{Condition, Host, Runtime, check_concurrency};
-use ponos_base::lease::Lease;
 use ponos_base::rt::Tasks;
+use ponos_handler::lease::Lease;
+use ponos_handler::{Condition, Host, Runtime, check_concurrency};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_ring_model::commands::stateful::Mode;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use parking_lot::Mutex;
-use ponos_base::handler::{Cancellation, End, Permit, Runtime, Work};
 use ponos_base::time::{self, Instant};
+use ponos_handler::{Cancellation, End, Permit, Runtime, Work};
 use ponos_model::handler::call::{CancelLevel, Interrupt, Terms};
 
 use super::key_state::KeyState;

@@ -41,7 +41,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use ponos_base::lending::lone_calls::LoneCalls;
 use ponos_base::metrics::Calls;
 use ponos_base::rt::Tasks;
 use ponos_base::time;
@@ -49,6 +48,7 @@ pub use ponos_base::url::RingUrl;
 use ponos_base::url::{Callers, PeerUrl, Role};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
+use ponos_net::lending::lone_calls::LoneCalls;
 pub use ponos_ring_model::commands::stateful::Mode;
 pub use ponos_ring_model::data::siblings::Sibling;
 pub use ponos_ring_model::data::stamp::Version;

@@ -14,9 +14,9 @@ use std::time::Duration;
 use futures_util::future::BoxFuture;
 use futures_util::task::AtomicWaker;
 use parking_lot::Mutex;
-use ponos_base::lending::direct::{Direct, Loan, wait_for_any};
-use ponos_base::lending::lone_calls::MAX_ANSWER_WAIT;
 use ponos_base::time;
+use ponos_net::lending::direct::{Direct, Loan, wait_for_any};
+use ponos_net::lending::lone_calls::MAX_ANSWER_WAIT;
 use tokio::runtime::Handle;
 
 /// The longest time that a caller keeps its connections. A write takes two round trips.

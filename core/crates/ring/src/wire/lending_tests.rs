@@ -4,7 +4,7 @@
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
 
-use ponos_base::lending::direct::split_tcp;
+use ponos_net::lending::direct::split_tcp;
 use ponos_test_support::soon;
 use tokio::io::AsyncReadExt;
 use tokio::runtime::{Builder, Runtime};

@@ -105,8 +105,8 @@ impl Configs {
         let read = |name: &str, file: &Option<std::path::PathBuf>| {
             let needed = "ca, cert and key go together: each peer shows a certificate, and asks for one";
             let file = file.as_ref().ok_or_else(|| Error::invalid(format!("{name} is missing; {needed}")))?;
-            ponos_base::tls::read_pem(file).map_err(|error| {
-                Error::invalid(format!("{name}={} cannot be read: {error}", ponos_base::tls::shown(file)))
+            ponos_net::tls::read_pem(file).map_err(|error| {
+                Error::invalid(format!("{name}={} cannot be read: {error}", ponos_net::tls::shown(file)))
             })
         };
         let (cert, key) = (read("cert", &files.cert)?, read("key", &files.key)?);

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use ponos_base::handler::first_line;
 use ponos_base::time;
+use ponos_handler::first_line;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, excerpt};
 use ponos_model::hash;

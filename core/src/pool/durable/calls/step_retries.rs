@@ -4,8 +4,8 @@ use std::fmt::Display;
 use std::time::Duration;
 
 use bytes::Bytes;
-use ponos_base::handler::first_line;
 use ponos_base::time;
+use ponos_handler::first_line;
 use ponos_model::error::Result;
 use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, CheckpointState};

@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use parking_lot::Mutex;
-use ponos_base::handler::{Host, Runtime};
-use ponos_base::lease::Lease;
 use ponos_base::rt::{Tasks, set};
+use ponos_handler::lease::Lease;
+use ponos_handler::{Host, Runtime};
 use ponos_macros::boxed;
 use ponos_model::error::Result;
 use tokio::sync::watch;

@@ -148,7 +148,7 @@ impl Runner {
         for task in shared.tasks(&ids).await? {
             let why = shared.explain(&task).await?;
             let (id, kind, reason) =
-                (task.id.as_str(), task.spec.kind.as_str(), ponos_base::handler::first_line(&why));
+                (task.id.as_str(), task.spec.kind.as_str(), ponos_handler::first_line(&why));
             let what = if task.spec.parks && !task.head.state.has_ended() {
                 "is parked"
             } else {

@@ -4,10 +4,10 @@
 use std::future::Future;
 use std::pin::Pin;
 
-use ponos_base::lending::direct::{self, Direct};
-use ponos_base::tls::Tls;
 use ponos_base::url::RedisUrl;
 use ponos_model::error::{Error, Result};
+use ponos_net::lending::direct::{self, Direct};
+use ponos_net::tls::Tls;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 

@@ -16,9 +16,9 @@ use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use ponos_base::lending::direct::{Direct, Loan};
 use ponos_base::time::{self, Instant};
 use ponos_base::url::Blocking;
+use ponos_net::lending::direct::{Direct, Loan};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::{Notify, watch};
 

@@ -10,14 +10,14 @@ use ponos_model::handler::call::{CallId, Calls, CancelLevel, Interrupt, Stage, S
 use tokio::sync::watch;
 
 use super::runtime::{Entry, Runtime};
-use super::{Cancellation, End, Work, caught};
-use crate::time::Instant;
+use crate::{Cancellation, End, Work, caught};
+use ponos_base::time::Instant;
 
 /// A call. Clones refer to the same one.
 #[derive(Clone, Debug)]
 pub struct Call<W> {
     runtime: Arc<Runtime<W>>,
-    pub(super) id: CallId,
+    pub(crate) id: CallId,
     is_cooperative: bool,
     pub cancellation: Cancellation,
 }

@@ -10,7 +10,7 @@ use ponos_model::error::Result;
 use ponos_model::handler::lease::Lease as Rules;
 use tokio::sync::Notify;
 
-use crate::time::{self, Instant};
+use ponos_base::time::{self, Instant};
 
 /// What the holder of a lease has to do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,9 +1,12 @@
-//! The one runtime for the handlers of events, tasks, residents and ring commands. `model/call.rs` has its rules.
+//! The one runtime for the handlers of events, tasks, residents and ring commands. `model/src/handler/call.rs` has its rules.
 //!
 //! A primitive brings the work and stores the results. All between is here.
+#![allow(missing_docs, reason = "most items are public only for the other crates of Ponos")]
 
 mod call;
 mod foreign;
+pub mod host;
+pub mod lease;
 mod leases;
 mod quarantine;
 mod runtime;
@@ -19,9 +22,9 @@ use tokio::sync::watch;
 
 pub use self::call::{Call, Permit};
 pub use self::foreign::{Fetched, Finished};
+use self::lease::Lease;
 pub use self::quarantine::{Admission, Quarantine};
 pub use self::runtime::{Condition, Host, Runtime};
-use crate::lease::Lease;
 
 /// Of the runtime's log lines.
 const TARGET: &str = "ponos::handler";

@@ -25,8 +25,8 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use x509_cert::der::Encode;
 
-use crate::text;
-use crate::url::TlsFiles;
+use ponos_base::text;
+use ponos_base::url::TlsFiles;
 
 /// Makes TLS connections to one server.
 pub struct Tls {
@@ -72,7 +72,6 @@ pub fn client_config(files: &TlsFiles, revocations: Option<&Path>, check: Check)
 
 impl Tls {
     /// Reads the files.
-    #[cfg(feature = "ring")]
     pub fn new(host: &str, files: &TlsFiles) -> Result<Self> {
         Self::with(host, files, true)
     }
@@ -87,7 +86,6 @@ impl Tls {
     }
 
     /// The same for a server that has to agree on HTTP/2 in the handshake.
-    #[cfg(feature = "ring")]
     #[must_use]
     pub fn for_http2(self) -> Self {
         let mut config = ClientConfig::clone(self.connector.config());

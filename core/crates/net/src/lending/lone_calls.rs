@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 
-use crate::time::{self, Instant};
-use crate::url::Callers;
+use ponos_base::time::{self, Instant};
+use ponos_base::url::Callers;
 
 /// The longest time that a call keeps its thread. The thread sleeps meanwhile.
 pub const MAX_ANSWER_WAIT: Duration = Duration::from_micros(250);

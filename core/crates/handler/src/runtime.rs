@@ -9,9 +9,9 @@ use parking_lot::Mutex;
 use ponos_model::handler::call::{CallId, Calls, CancelLevel, Now, Stage, Status, StopReason};
 use tokio::sync::{Notify, watch};
 
-use super::{End, TARGET, Work};
 use crate::lease::Lease;
-use crate::time::{self, Instant};
+use crate::{End, TARGET, Work};
+use ponos_base::time::{self, Instant};
 
 /// Who runs the handlers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,12 +35,12 @@ impl Host {
 pub struct Runtime<W> {
     pub host: Host,
     pub lease: Arc<Lease>,
-    pub(super) began: Instant,
-    pub(super) state: Mutex<State<W>>,
+    pub(crate) began: Instant,
+    pub(crate) state: Mutex<State<W>>,
     /// One for each [`Condition`].
     wakers: [Notify; 7],
     /// Wakes those that wait for the next fetch of the language.
-    pub(super) fetches: Notify,
+    pub(crate) fetches: Notify,
 }
 
 /// What can be waited for.
@@ -64,45 +64,45 @@ pub struct Entry<W> {
     /// Absent until the call is queued.
     pub work: Option<W>,
     /// Absent if no task waits for the call.
-    pub(super) status: Option<watch::Sender<Status>>,
+    pub(crate) status: Option<watch::Sender<Status>>,
     /// The number under which the language knows it, and the level that the language was told.
-    pub(super) number: Option<u64>,
+    pub(crate) number: Option<u64>,
     told: Option<CancelLevel>,
-    pub(super) began: Duration,
-    pub(super) end: Option<End>,
+    pub(crate) began: Duration,
+    pub(crate) end: Option<End>,
     /// The position of its further lease, if it has one.
-    pub(super) lease: Option<usize>,
+    pub(crate) lease: Option<usize>,
 }
 
 impl<W: Work> Entry<W> {
-    pub(super) fn label(&self) -> Option<String> {
+    pub(crate) fn label(&self) -> Option<String> {
         self.work.as_ref().map(W::label)
     }
 
-    pub(super) const fn new(work: Option<W>, status: Option<watch::Sender<Status>>) -> Self {
+    pub(crate) const fn new(work: Option<W>, status: Option<watch::Sender<Status>>) -> Self {
         Self { work, status, number: None, told: None, began: Duration::ZERO, end: None, lease: None }
     }
 }
 
 /// A further lease, with its term at the last look: see `leases.rs`.
 #[derive(Debug)]
-pub(super) struct KnownLease {
-    pub(super) lease: Arc<Lease>,
-    pub(super) term: Option<u64>,
+pub(crate) struct KnownLease {
+    pub(crate) lease: Arc<Lease>,
+    pub(crate) term: Option<u64>,
 }
 
 #[derive(Debug)]
-pub(super) struct State<W> {
-    pub(super) calls: Calls<Entry<W>>,
-    pub(super) leases: Vec<KnownLease>,
+pub(crate) struct State<W> {
+    pub(crate) calls: Calls<Entry<W>>,
+    pub(crate) leases: Vec<KnownLease>,
     /// The calls that the language has, by their numbers.
-    pub(super) fetched: HashMap<u64, CallId>,
-    pub(super) next_number: u64,
+    pub(crate) fetched: HashMap<u64, CallId>,
+    pub(crate) next_number: u64,
     /// What the language has not been told yet.
-    pub(super) cancels: Vec<(u64, StopReason)>,
+    pub(crate) cancels: Vec<(u64, StopReason)>,
     /// Since when the language owes a fetch, by the machine's clock: a test that moves time forward blocks nothing.
-    pub(super) asked: Option<Instant>,
-    pub(super) has_ended: bool,
+    pub(crate) asked: Option<Instant>,
+    pub(crate) has_ended: bool,
     timer: Duration,
     /// The conditions that a task waits for.
     awaited: [Option<Condition>; 7],
@@ -137,7 +137,7 @@ impl<W: Work> Runtime<W> {
     }
 
     /// Work may own anything, so `act` has to return what it removes, to be dropped without the lock.
-    pub(super) fn turn<T>(&self, act: impl FnOnce(&mut State<W>) -> T) -> T {
+    pub(crate) fn turn<T>(&self, act: impl FnOnce(&mut State<W>) -> T) -> T {
         let mut state = self.state.lock();
         state.calls.pass(Now { time: time::since(self.began), term: self.lease.term() });
         let result = act(&mut state);
@@ -165,7 +165,7 @@ impl<W: Work> Runtime<W> {
     }
 
     /// Ends time limits, graces and leases in time.
-    pub(super) async fn keep_time(&self) -> Infallible {
+    pub(crate) async fn keep_time(&self) -> Infallible {
         loop {
             let (due, term) = self.turn(|state| {
                 let due = state.calls.next_turn();
@@ -210,7 +210,7 @@ impl<W: Work> State<W> {
     }
 
     /// Passes on what the model has changed.
-    pub(super) fn publish(&mut self) {
+    pub(crate) fn publish(&mut self) {
         let mut changed = std::mem::take(&mut self.calls.changed);
         for id in changed.drain(..) {
             let Some(call) = self.calls.get(id) else { continue };

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use ponos_model::handler::call::{CancelLevel, Interrupt, Terms};
 
 use super::runtime::{KnownLease, Runtime, State};
-use super::{Permit, Work};
 use crate::lease::Lease;
+use crate::{Permit, Work};
 
 impl<W: Work> State<W> {
     /// Fences the calls of a lease whose term has ended. Returns its current term.
-    pub(super) fn check_lease(&mut self, position: usize) -> Option<u64> {
+    pub(crate) fn check_lease(&mut self, position: usize) -> Option<u64> {
         let known = &mut self.leases[position];
         let term = known.lease.term();
         if std::mem::replace(&mut known.term, term) != term {

@@ -6,8 +6,8 @@ use std::time::Duration;
 use ponos_model::handler::call::{CancelLevel, PATIENCE, StopReason, Terms};
 
 use super::runtime::{Condition, Entry, Host, Runtime};
-use super::{End, TARGET, Work};
-use crate::time;
+use crate::{End, TARGET, Work};
+use ponos_base::time;
 
 /// How often the watchdog looks.
 const TICK: Duration = Duration::from_millis(50);
