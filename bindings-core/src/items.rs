@@ -114,9 +114,9 @@ impl Kept {
 
 /// A ticket as bytes.
 #[must_use]
-pub fn ticket(Ticket { membership, consumer, place: (lane, seq) }: Ticket) -> [u8; TICKET] {
+pub fn ticket(Ticket { membership, consumer, place: (partition, seq) }: Ticket) -> [u8; TICKET] {
     let mut bytes = [0; TICKET];
-    for (room, number) in bytes.chunks_exact_mut(8).zip([membership, consumer, seq, lane.into()]) {
+    for (room, number) in bytes.chunks_exact_mut(8).zip([membership, consumer, seq, partition.into()]) {
         room.copy_from_slice(&number.to_le_bytes());
     }
     bytes
@@ -126,8 +126,8 @@ pub fn ticket(Ticket { membership, consumer, place: (lane, seq) }: Ticket) -> [u
 pub(crate) fn as_ticket(bytes: &[u8]) -> Option<Ticket> {
     let mut numbers = bytes.as_chunks().0.iter().map(|number| u64::from_le_bytes(*number));
     let mut next = || numbers.next();
-    let (membership, consumer, seq, lane) = (next()?, next()?, next()?, next()?);
-    Some(Ticket { membership, consumer, place: (u16::try_from(lane).ok()?, seq) })
+    let (membership, consumer, seq, partition) = (next()?, next()?, next()?, next()?);
+    Some(Ticket { membership, consumer, place: (u16::try_from(partition).ok()?, seq) })
 }
 
 #[cfg(test)]
@@ -140,7 +140,7 @@ mod tests {
         let bytes = ticket(given);
         assert_eq!(as_ticket(&bytes), Some(given));
         assert_eq!(as_ticket(&bytes[1..]), None);
-        let no_lane = [&bytes[..24], &[255; 8]].concat();
-        assert_eq!(as_ticket(&no_lane), None);
+        let no_partition = [&bytes[..24], &[255; 8]].concat();
+        assert_eq!(as_ticket(&no_partition), None);
     }
 }

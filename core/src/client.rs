@@ -24,7 +24,7 @@ use ponos_model::name;
 use tokio::sync::watch;
 
 use self::registry::Registry;
-use crate::expiry::Janitor;
+use crate::expiry::ExpiryTask;
 use crate::handle::{ClientContext, client_closed};
 use crate::map::{self, Codec, Map, MapOptions, TypedMap};
 use crate::pool::{self, Pool, PoolOptions};
@@ -146,14 +146,14 @@ impl Ponos {
     #[must_use]
     pub fn with_engine(settings: Settings, engine: Arc<dyn Engine>) -> Self {
         let Settings { timeout, max_value, .. } = settings;
-        let janitor = Janitor::start(&engine, timeout);
+        let expiry_task = ExpiryTask::start(&engine, timeout);
         let context = ClientContext {
             engine,
             timeout,
             max_value,
             gate: Arc::default(),
             quarantine: Quarantine::default(),
-            janitor,
+            expiry_task,
             warnings: WarnOnce::default(),
         };
         let inner = Arc::new(Inner {
@@ -415,7 +415,7 @@ impl Ponos {
         self.inner.pools.close_one_by_one().await;
         self.inner.streams.close_all().await;
         self.inner.maps.close_all().await;
-        self.inner.context.janitor.close().await;
+        self.inner.context.expiry_task.close().await;
         if let Some(tasks) = &self.inner.tasks {
             tasks.stop_and_wait().await;
         }

@@ -15,7 +15,7 @@ use ponos_handler::Quarantine;
 use ponos_model::error::{Error, Result};
 use tokio::sync::watch;
 
-use crate::expiry::Janitor;
+use crate::expiry::ExpiryTask;
 use crate::warnings::WarnOnce;
 
 /// What a client gives to each object that it opens.
@@ -26,7 +26,7 @@ pub(crate) struct ClientContext {
     pub(crate) max_value: usize,
     pub(crate) gate: Arc<Gate>,
     pub(crate) quarantine: Quarantine,
-    pub(crate) janitor: Arc<Janitor>,
+    pub(crate) expiry_task: Arc<ExpiryTask>,
     pub(crate) warnings: WarnOnce,
 }
 

@@ -15,17 +15,17 @@ pub(crate) struct WarnOnce(Arc<Mutex<BTreeSet<(&'static str, String)>>>);
 impl WarnOnce {
     /// Whether [`WarnOnce::is_first`] would say yes.
     pub(crate) fn is_open(&self, topic: &'static str, subject: &str) -> bool {
-        has_room(&self.0.lock(), topic, subject)
+        has_capacity(&self.0.lock(), topic, subject)
     }
 
     /// Whether the caller is to warn. It says so once for a topic and a subject.
     pub(crate) fn is_first(&self, topic: &'static str, subject: &str) -> bool {
         let mut given = self.0.lock();
-        has_room(&given, topic, subject) && given.insert((topic, subject.to_owned()))
+        has_capacity(&given, topic, subject) && given.insert((topic, subject.to_owned()))
     }
 }
 
-fn has_room(given: &BTreeSet<(&'static str, String)>, topic: &'static str, subject: &str) -> bool {
+fn has_capacity(given: &BTreeSet<(&'static str, String)>, topic: &'static str, subject: &str) -> bool {
     let subjects = || given.range((topic, String::new())..).take_while(|(other, _)| *other == topic);
     subjects().count() < MAX_SUBJECTS_PER_TOPIC && subjects().all(|(_, known)| known != subject)
 }

@@ -25,7 +25,7 @@ pub struct Case {
     pub confirms: bool,
     /// How many clients there are, beside the witness.
     pub clients: usize,
-    /// Whether the pool and its workers have the default settings. Otherwise they have few slots, little room and a short grace.
+    /// Whether the pool and its workers have the default settings. Otherwise they have few slots, little capacity and a short grace.
     pub defaults: bool,
     /// When the quiet part begins, in milliseconds.
     pub active: u64,

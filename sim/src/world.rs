@@ -340,8 +340,8 @@ impl World {
         let Some(id) = self.sockets.get(&(number, socket)).copied() else { return };
         let server = self.servers.server(number);
         let mut state = self.net.lock();
-        let room = state.lines.get(&id).map_or(0, net::Line::room);
-        let bytes = server.read(socket, room);
+        let capacity = state.lines.get(&id).map_or(0, net::Line::capacity);
+        let bytes = server.read(socket, capacity);
         state.send(id, Way::Down, bytes);
         if !server.is_open(socket) {
             state.end(id, Way::Down);
@@ -353,7 +353,7 @@ impl World {
     fn ends(&mut self, id: LineId, way: Way) {
         let mut state = self.net.lock();
         let Some(line) = state.lines.get_mut(&id) else { return };
-        line.lane(way).ended = true;
+        line.partition(way).ended = true;
         if line.doomed {
             line.cut();
         }
@@ -431,7 +431,7 @@ impl World {
             Fault::Break { client, which, up, bytes } => {
                 for id in self.lines(client, which) {
                     if let Some(line) = self.net.lock().lines.get_mut(&id) {
-                        line.lane(if up { Way::Up } else { Way::Down }).last = Some(bytes);
+                        line.partition(if up { Way::Up } else { Way::Down }).last = Some(bytes);
                     }
                 }
             }

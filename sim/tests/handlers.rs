@@ -373,8 +373,8 @@ fn long_handlers_hold_up_no_other_partition_in_a_deploy() {
             service.count(|run| run.is_done)
         };
         assert_eq!(done_after_all_keys().await, 200);
-        let busy = long.map(|key| service.order.lane_of(key));
-        let free = keys.iter().filter(|key| !busy.contains(&service.order.lane_of(key))).count();
+        let busy = long.map(|key| service.order.partition_of(key));
+        let free = keys.iter().filter(|key| !busy.contains(&service.order.partition_of(key))).count();
         assert_eq!(tokio::join!(old.close(), done_after_all_keys()).1, 200 + free);
     });
 }

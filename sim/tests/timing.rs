@@ -141,7 +141,7 @@ fn tasks_go_on_soon_after_the_server_has_restarted() {
     }
 }
 
-/// A pool with so many idle workers, each of its own client. Each has room for one task, which never ends.
+/// A pool with so many idle workers, each of its own client. Each has capacity for one task, which never ends.
 async fn idle_workers(net: &Net, count: usize) -> (Pool, Vec<(Ponos, Worker)>) {
     let mut workers = Vec::new();
     for number in 0..count {

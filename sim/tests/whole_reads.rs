@@ -186,9 +186,9 @@ fn check(topology: Topology, seed: u64) {
             ("migration", [migrations, last_migration].concat(), TASKS),
         ] {
             // After a flush there is at most the pool that was opened again.
-            let is_whole = |count: &usize| *count == whole || (fault == Fault::Flush && *count <= 1);
+            let is_complete = |count: &usize| *count == whole || (fault == Fault::Flush && *count <= 1);
             assert!(
-                counts.iter().all(is_whole),
+                counts.iter().all(is_complete),
                 "{topology:?}, seed {seed}, {fault:?}: {read} of {whole} gives {counts:?}"
             );
         }

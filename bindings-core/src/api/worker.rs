@@ -331,8 +331,8 @@ impl Worker {
     #[doc(hidden)]
     pub async fn wait(self) -> Result<()> {
         match &*self.0 {
-            HostedWorker::Pool(worker) => worker.runtime().until(Condition::HasNews).await,
-            HostedWorker::Ring(commands) => commands.runtime().until(Condition::HasNews).await,
+            HostedWorker::Pool(worker) => worker.runtime().until(Condition::HasChanges).await,
+            HostedWorker::Ring(commands) => commands.runtime().until(Condition::HasChanges).await,
         }
         // The other tasks of a claim are queued first. Otherwise the language is woken for each one.
         tokio::task::yield_now().await;

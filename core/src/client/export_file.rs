@@ -24,7 +24,7 @@ impl Scope {
             file.finish(path).map_err(unusable)?;
             Ok(transfer)
         };
-        paged::whole(attempt).await
+        paged::consistent(attempt).await
     }
 }
 

@@ -103,7 +103,7 @@ impl Scope {
         let op = Op::Set { value: value.into(), ttl: options.ttl.map(time::whole_ms), when: options.when };
         self.write("client.map_set", name, key, op).await?;
         if options.ttl.is_some() {
-            self.client.inner.context.janitor.visit_soon(Object::new(&self.name, Kind::Map, name, ""));
+            self.client.inner.context.expiry_task.visit_soon(Object::new(&self.name, Kind::Map, name, ""));
         }
         Ok(())
     }
@@ -166,7 +166,7 @@ impl Scope {
                 ObjectKind::Stream => Kind::Stream,
                 _ => continue,
             };
-            client.janitor.visit_soon(Object::new(&object.scope, kind, &object.name, ""));
+            client.expiry_task.visit_soon(Object::new(&object.scope, kind, &object.name, ""));
         }
         // The engine also lists the parts.
         imported.objects.retain(|object| object.scope == self.name);

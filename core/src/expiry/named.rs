@@ -1,4 +1,4 @@
-//! The settings that a handle names. They replace the stored ones once, when it is opened. Later they only fill in what a new life
+//! The settings that a handle names. They replace the stored ones once, when it is opened. Later they only fill in what a new incarnation
 //! of the object lacks, so a running program undoes no change.
 //!
 //! Opening a stream to read it destroys nothing. So a limit that is tighter than the stored one waits for the handle's first publish.
@@ -95,7 +95,7 @@ impl NamedPolicy {
         time::within(deadline, "storing the settings", self.store(object)).await
     }
 
-    /// Declares a time to live again if a write may begin a new life, so that the first write has it already.
+    /// Declares a time to live again if a write may begin a new incarnation, so that the first write has it already.
     pub(crate) async fn before_write(&self, object: &impl Tracked, deadline: Instant) -> Result<()> {
         let tracker = object.tracker();
         let may_be_absent = || {
@@ -107,7 +107,7 @@ impl NamedPolicy {
         }
         let began = tracker.now();
         let declare = async {
-            let _turn = self.checking.lock().await;
+            let _guard = self.checking.lock().await;
             let is_declared = self.declared_at.load(Ordering::Relaxed) > began;
             if may_be_absent() && !is_declared {
                 let mut attempts = Attempts::until(deadline);
@@ -125,7 +125,7 @@ impl NamedPolicy {
     pub(crate) async fn after_write(&self, object: &impl Tracked, generation: u64, deadline: Instant) {
         if !self.is_checked(object.tracker(), generation) {
             let check = async {
-                let _turn = self.checking.lock().await;
+                let _guard = self.checking.lock().await;
                 if self.is_checked(object.tracker(), generation) { Ok(()) } else { self.store(object).await }
             };
             // In a box because it is seldom, and would make every write larger.
@@ -166,7 +166,7 @@ impl NamedPolicy {
         let wanted = change.or(stored);
         if wanted != stored && (progress == Progress::NotBegun || reading.generation > 0) {
             // First, because the program may end right after its first write.
-            tracker.set_alarm_in(wanted.shortest_life_ms());
+            tracker.set_alarm_in(wanted.shortest_ttl_ms());
             tracker.maintain(change).await?;
             if wanted != stored.or(change) {
                 tracing::warn!(name = tracker.name(), before = %stored, now = %wanted, "the stored settings are changed for all programs");

@@ -9,7 +9,7 @@ use ponos_model::error::Result;
 use ponos_model::policy::{Policy, PolicyRecord};
 use ponos_store::object::Object;
 
-use super::Janitor;
+use super::ExpiryTask;
 
 /// An alarm that is nearer may have been answered already, by a client whose clock is a little ahead.
 const ALARM_MARGIN_MS: u64 = 50;
@@ -17,14 +17,14 @@ const ALARM_MARGIN_MS: u64 = 50;
 pub(crate) struct PolicyTracker {
     object: Object,
     engine: Arc<dyn Engine>,
-    janitor: Arc<Janitor>,
+    expiry_task: Arc<ExpiryTask>,
     state: Mutex<State>,
 }
 
 #[derive(Default)]
 struct State {
     reading: Reading,
-    /// The policy of the last life that it has seen.
+    /// The policy of the last incarnation that it has seen.
     last_policy: Option<Policy>,
     /// The time of the last alarm that it has set.
     alarm: u64,
@@ -41,8 +41,8 @@ pub(crate) struct Reading {
 }
 
 impl PolicyTracker {
-    pub(crate) fn new(object: Object, engine: Arc<dyn Engine>, janitor: Arc<Janitor>) -> Self {
-        Self { object, engine, janitor, state: Mutex::default() }
+    pub(crate) fn new(object: Object, engine: Arc<dyn Engine>, expiry_task: Arc<ExpiryTask>) -> Self {
+        Self { object, engine, expiry_task, state: Mutex::default() }
     }
 
     pub(super) fn name(&self) -> &str {
@@ -112,7 +112,7 @@ impl PolicyTracker {
         let mut state = self.state.lock();
         if !(earliest..=at).contains(&state.alarm) {
             state.alarm = at;
-            self.janitor.set(Alarm { at, object: self.object.clone() });
+            self.expiry_task.set(Alarm { at, object: self.object.clone() });
         }
     }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use ponos_base::time;
 use ponos_engine::paged::Cursor;
-use ponos_engine::{Alarm, Engine, MapEngine, MapId, Request, Sink, Source};
+use ponos_engine::{Alarm, Engine, MapEngine, MapId, MapListener, Request, Source};
 use ponos_macros::boxed;
 use ponos_model::alarm;
 use ponos_model::error::Result;
@@ -102,7 +102,7 @@ struct ScannedPage {
 /// The type of the sink that a visit does not have.
 enum NoCopy {}
 
-impl Sink for NoCopy {
+impl MapListener for NoCopy {
     fn batch(&self, _batch: &Batch, _source: Source) {}
     fn lost(&self) {}
     fn restored(&self) {}

@@ -79,7 +79,7 @@ impl Map {
     }
 
     /// Gives the whole map a time to live, also before its first write. It is stored with the map, and this handle gives it to each
-    /// later life that it writes to. The one that the map has already does not begin anew.
+    /// later incarnation that it writes to. The one that the map has already does not begin anew.
     ///
     /// *Errors*: `Invalid` for a time below 1 ms or over 100 years; `Closed`, `Timeout`, `Unavailable`. *Cost*: up to three round trips.
     ///

@@ -24,7 +24,7 @@ const LAST_BREATH: usize = 16_384;
 /// more effects than there are keys: the server reads it in a tenth of the time that a scan takes.
 #[boxed]
 pub(super) async fn load(link: &dyn MapEngine, id: &MapId, tracker: &PolicyTracker) -> Result<Snapshot> {
-    paged::whole(|| load_once(link, id, tracker)).await
+    paged::consistent(|| load_once(link, id, tracker)).await
 }
 
 async fn load_once(link: &dyn MapEngine, id: &MapId, tracker: &PolicyTracker) -> Result<Snapshot> {
@@ -39,7 +39,7 @@ async fn load_once(link: &dyn MapEngine, id: &MapId, tracker: &PolicyTracker) ->
     }
     let join = scan(link, &tip).await?;
     match catch_up(link, join, u64::MAX).await? {
-        Some(join) if join.is_whole() => Ok(join.finish()),
+        Some(join) if join.is_complete() => Ok(join.finish()),
         Some(_) => Err(paged::interrupted("the loaded keys do not match the server's count")),
         None => Err(paged::interrupted(
             "the map changes faster than it can be loaded (open it with a larger log_len)",

@@ -12,7 +12,7 @@ use foldhash::fast::RandomState;
 use parking_lot::Mutex;
 use ponos_base::rt;
 use ponos_base::time::{self, Instant};
-use ponos_engine::{Sink, Source};
+use ponos_engine::{MapListener, Source};
 use ponos_model::map::change::{Batch, Effect};
 use ponos_model::map::entries::Applied;
 use ponos_model::map::entries::Touched;
@@ -100,7 +100,7 @@ pub(super) struct LocalMap {
     stamps: Stamps,
 }
 
-/// The end of a map's life, as its copy has seen it.
+/// The end of a map's incarnation, as its copy has seen it.
 #[derive(Clone, Copy, Default)]
 struct End {
     position: Position,
@@ -298,7 +298,7 @@ impl LocalMap {
         }
     }
 
-    /// Waits until the copy shows nothing of the life of `gone`.
+    /// Waits until the copy shows nothing of the incarnation of `gone`.
     pub(super) async fn emptied(&self, gone: Position) {
         let mut progress = self.progress.subscribe();
         let over =
@@ -491,7 +491,7 @@ impl Live {
     }
 }
 
-impl Sink for LocalMap {
+impl MapListener for LocalMap {
     fn position(&self) -> Position {
         let position = Self::position(self);
         if position.generation > 0 {

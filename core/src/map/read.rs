@@ -228,7 +228,7 @@ impl Map {
     pub async fn wait_for(&self, revision: u64) -> Result<u64> {
         let until = self.shared.deadline();
         if self.position().generation == 0 && revision > 0 {
-            // Nobody has written yet: the life that the revision is of begins with the first write.
+            // Nobody has written yet: the incarnation that the revision is of begins with the first write.
             let begun = Position { generation: 1, revision: 0 };
             self.wait("map.wait_for", until, self.shared.local.reached(begun)).await?;
         }
@@ -340,7 +340,7 @@ async fn past(link: &dyn MapEngine, mut from: Position, view: &View, now: u64) -
         for batch in batches.iter().filter(|batch| batch.generation <= end.generation) {
             match batch.bridges_from() {
                 Some(before) if before == from => from = batch.last(),
-                None if from.revision == 0 && batch.begins_life() => {
+                None if from.revision == 0 && batch.begins_incarnation() => {
                     from.revision = batch.changes[0].revision.saturating_sub(1);
                 }
                 Some(before) if before.generation > 0 && before < from => {

@@ -23,9 +23,9 @@ impl Search {
         let numbers: Option<Vec<u64>> = cursor.split('-').map(|number| number.parse().ok()).collect();
         match numbers.unwrap_or_default()[..] {
             // The beginning, or a cursor of release 0.2.0.
-            [place] => Ok(Self { cursor: Cursor { place, process: 0 }, ..Self::default() }),
-            [place, process, revision, fields, restarts] => {
-                Ok(Self { cursor: Cursor { place, process }, revision, fields, restarts, is_done: false })
+            [offset] => Ok(Self { cursor: Cursor { offset, process: 0 }, ..Self::default() }),
+            [offset, process, revision, fields, restarts] => {
+                Ok(Self { cursor: Cursor { offset, process }, revision, fields, restarts, is_done: false })
             }
             _ => Err(Error::invalid(format!("{} is not the cursor of a page", quoted(cursor)))),
         }
@@ -34,7 +34,7 @@ impl Search {
     /// About `most` more entries of a map that is at `revision`. After an interruption these are its first ones again.
     pub(super) async fn next(&mut self, map: &dyn MapEngine, revision: u64, most: usize) -> Result<Scanned> {
         loop {
-            if self.cursor.place == 0 {
+            if self.cursor.offset == 0 {
                 self.revision = revision;
             }
             match self.advance(map, most).await {
@@ -72,7 +72,7 @@ impl Search {
 
 impl fmt::Display for Search {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { cursor: Cursor { place, process }, revision, fields, restarts, .. } = self;
-        write!(out, "{place}-{process}-{revision}-{fields}-{restarts}")
+        let Self { cursor: Cursor { offset, process }, revision, fields, restarts, .. } = self;
+        write!(out, "{offset}-{process}-{revision}-{fields}-{restarts}")
     }
 }

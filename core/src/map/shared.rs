@@ -8,7 +8,7 @@ use ponos_base::metrics::{Calls, Exposition, Labels, names};
 use ponos_base::retry::Attempts;
 use ponos_base::rt::{Tasks, span};
 use ponos_base::time::{self, Instant};
-use ponos_engine::{Engine, MapEngine, MapId, Request, Sink, Tip, Verdict};
+use ponos_engine::{Engine, MapEngine, MapId, MapListener, Request, Tip, Verdict};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_model::map::op::Refusal;
@@ -42,14 +42,15 @@ impl Shared {
     /// Subscribes, loads the map and starts its task.
     #[boxed]
     pub(crate) async fn open(client: &ClientContext, id: MapId) -> Result<Arc<Self>> {
-        let ClientContext { engine, timeout, max_value, janitor, .. } = client.clone();
+        let ClientContext { engine, timeout, max_value, expiry_task, .. } = client.clone();
         let object = Object::new(&id.scope, Kind::Map, &id.name, "");
-        let tracker = Arc::new(PolicyTracker::new(object, engine.clone(), janitor));
+        let tracker = Arc::new(PolicyTracker::new(object, engine.clone(), expiry_task));
         let deadline = time::now() + timeout;
         let tasks = Tasks::new().ok_or_else(|| Error::invalid("ponos runs inside a tokio runtime"))?;
         let local = Arc::new(LocalMap::new());
-        let sink: Arc<dyn Sink> = local.clone();
-        let link = time::within(deadline, "opening", engine.map(id.clone(), Arc::downgrade(&sink))).await?;
+        let listener: Arc<dyn MapListener> = local.clone();
+        let link =
+            time::within(deadline, "opening", engine.map(id.clone(), Arc::downgrade(&listener))).await?;
         let snapshot = time::within(deadline, "loading", load(&*link, &id, &tracker)).await?;
         let (keys, revision) = (snapshot.entries.len(), snapshot.position.revision);
         tracing::debug!(map = id.name, keys, revision, "map is loaded");
@@ -182,7 +183,7 @@ impl Handle<Shared> {
         Ok(Done { revision: position.revision, changed, matched, captured: expected.take() })
     }
 
-    /// Makes sure that the revisions of a map with a time to live go on rising in its next life.
+    /// Makes sure that the revisions of a map with a time to live go on rising in its next incarnation.
     pub(super) async fn before_write(&self, write: &Write, deadline: Instant) -> Result<()> {
         if matches!(write, Write::Destroy) {
             return Ok(());

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ponos_base::time::{self, Instant};
-use ponos_engine::{MapEngine, MapId, Request, Sink, Source, Tip};
+use ponos_engine::{MapEngine, MapId, MapListener, Request, Source, Tip};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_model::map::change::Batch;
@@ -111,7 +111,10 @@ impl Task {
         let mut page = self.link.log(start).await?;
         let first = page.batches.first().and_then(|batch| batch.changes.first());
         let Some(first) = first else { return self.settle(from).await };
-        if first.revision > from.revision && !page.batches[0].begins_life() && !page.batches[0].is_bridge() {
+        if first.revision > from.revision
+            && !page.batches[0].begins_incarnation()
+            && !page.batches[0].is_bridge()
+        {
             return self.rejoin(Cause::Trimmed).await;
         }
         loop {
@@ -144,7 +147,7 @@ impl Task {
         is_later && batch.generation == known.generation && self.local.need().0 <= Need::Repair
     }
 
-    /// Where to read the log from: for a map that did not exist so far, from the first change of its life.
+    /// Where to read the log from: for a map that did not exist so far, from the first change of its incarnation.
     async fn start(&self, from: Position) -> Result<Option<Position>> {
         if from.generation > 0 {
             return Ok(Some(from));

@@ -17,7 +17,7 @@
 //! the death of its worker (*at least once*), but only the result of one run counts. If a worker dies or
 //! leaves, that does not count as a retry.
 //!
-//! A task without a key waits in a shared queue, and the next worker with room claims it. The tasks and the
+//! A task without a key waits in a shared queue, and the next worker with capacity claims it. The tasks and the
 //! resident of a key go to the key's worker, among those that have a handler for their kind. When a worker joins
 //! or leaves, only its share of the keys moves, and no running task is cancelled for that.
 //!

@@ -570,7 +570,7 @@ pub(super) fn check_group(group: &str) -> Result<()> {
 pub struct WorkOptions {
     /// How many tasks it runs at the same time. Default: 64.
     pub concurrency: usize,
-    /// Its share of the keys, and of the tasks while several workers have room. Default: 1.
+    /// Its share of the keys, and of the tasks while several workers have capacity. Default: 1.
     pub weight: u32,
     /// How long handlers may continue when the worker closes, or a resident has to move or stop.
     /// Default: 30 s.

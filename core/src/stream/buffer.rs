@@ -14,7 +14,7 @@ use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_model::handler::activity::BLOCKED;
 use ponos_model::handler::call::CancelLevel;
 use ponos_model::stream::consumer::{Answered, BatchId, Consumer, Handed, Rules};
-use ponos_model::stream::group::{Activity, ConsumerId, Place};
+use ponos_model::stream::group::{Activity, ConsumerId, EventRef};
 use tokio::sync::{Notify, oneshot, watch};
 
 use super::acks::{AckKind, PendingAck};
@@ -32,7 +32,7 @@ pub(super) const fn part_of_membership(membership: u64) -> usize {
 #[derive(Debug)]
 pub(super) struct Delivered {
     pub(super) event: Event,
-    pub(super) place: Place,
+    pub(super) event_ref: EventRef,
     pub(super) count: u32,
     pub(super) membership: u64,
     pub(super) consumer: ConsumerId,
@@ -62,7 +62,7 @@ pub(super) struct DeliveryBuffer {
     pub(super) kick: Notify,
     /// Wakes one caller that waits for an event.
     ready: Notify,
-    /// Of a part: wakes the callers that wait for room in all parts together.
+    /// Of a part: wakes the callers that wait for capacity in all parts together.
     changed: OnceLock<Arc<Notify>>,
     /// Set when the task has ended.
     left: watch::Sender<bool>,
@@ -72,8 +72,8 @@ pub(super) struct DeliveryBuffer {
 #[derive(Debug)]
 struct State {
     consumer: Consumer,
-    events: HashMap<Place, Event, RandomState>,
-    news: VecDeque<Item<()>>,
+    events: HashMap<EventRef, Event, RandomState>,
+    gaps_and_deletions: VecDeque<Item<()>>,
     acks: Vec<PendingAck>,
     /// Counts memberships: an event of an earlier one is not ours any more.
     membership: u64,
@@ -99,7 +99,7 @@ impl DeliveryBuffer {
         let state = State {
             consumer: Consumer::new(rules),
             events: HashMap::default(),
-            news: VecDeque::new(),
+            gaps_and_deletions: VecDeque::new(),
             acks: Vec::new(),
             // By chance, so that what another sink of the group has handed out is not taken for ours.
             membership: ((part_index as u64) << PART_SHIFT_BITS) | chance,
@@ -201,7 +201,7 @@ impl DeliveryBuffer {
     pub(super) fn available(&self) -> usize {
         let state = self.state.lock();
         let (_, ready) = state.consumer.pace();
-        if state.has_more() { state.news.len() + ready } else { 0 }
+        if state.has_more() { state.gaps_and_deletions.len() + ready } else { 0 }
     }
 
     /// What is there now, at most `most`, each to be worked on by itself.
@@ -228,19 +228,19 @@ impl DeliveryBuffer {
     /// cannot be answered, the others are all the same.
     pub(super) fn answer(
         &self,
-        places: impl IntoIterator<Item = (u64, Place)>,
+        event_refs: impl IntoIterator<Item = (u64, EventRef)>,
         fate: AckKind,
     ) -> (oneshot::Receiver<Result<()>>, Result<()>) {
         let (told, hears) = oneshot::channel();
         let (mut events, mut refused) = (Vec::new(), Ok(()));
         let now = self.now();
         let mut state = self.state.lock();
-        for (membership, place) in places {
+        for (membership, event_ref) in event_refs {
             if fate == AckKind::Done {
-                state.consumer.succeed(place, now);
+                state.consumer.succeed(event_ref, now);
             }
-            match state.answered(membership, place, now) {
-                Ok(count) => events.push(Handed { place, count }),
+            match state.answered(membership, event_ref, now) {
+                Ok(count) => events.push(Handed { event_ref, count }),
                 Err(error) => refused = refused.and(Err(error)),
             }
         }
@@ -300,19 +300,19 @@ impl DeliveryBuffer {
     }
 
     /// Marks an event as being answered by a step; says how often it was delivered.
-    pub(super) fn reserve(&self, membership: u64, place: Place) -> Result<u32> {
+    pub(super) fn reserve(&self, membership: u64, event_ref: EventRef) -> Result<u32> {
         let now = self.now();
         let mut state = self.state.lock();
-        state.consumer.succeed(place, now);
-        state.answered(membership, place, now)
+        state.consumer.succeed(event_ref, now);
+        state.answered(membership, event_ref, now)
     }
 
     /// An event that was reserved is not this consumer's any more, as far as it is known.
-    pub(super) fn settled(&self, membership: u64, place: Place, known: bool) {
+    pub(super) fn settled(&self, membership: u64, event_ref: EventRef, known: bool) {
         let mut state = self.state.lock();
         if state.membership == membership {
-            state.consumer.settled(place);
-            state.events.remove(&place);
+            state.consumer.settled(event_ref);
+            state.events.remove(&event_ref);
             state.doubt |= !known;
         }
         drop(state);
@@ -322,11 +322,11 @@ impl DeliveryBuffer {
     }
 
     /// As if it had not been answered: it was not settled after all, or nobody knows.
-    pub(super) fn unreserve(&self, membership: u64, place: Place, unknown: bool) {
+    pub(super) fn unreserve(&self, membership: u64, event_ref: EventRef, unknown: bool) {
         let now = self.now();
         let mut state = self.state.lock();
         if state.membership == membership {
-            state.consumer.reopen(place, now);
+            state.consumer.reopen(event_ref, now);
             state.doubt |= unknown;
         }
         drop(state);
@@ -339,32 +339,32 @@ impl DeliveryBuffer {
     }
 
     /// The program works on an event: its time begins again.
-    pub(super) fn progress(&self, membership: u64, place: Place) -> Result<()> {
+    pub(super) fn progress(&self, membership: u64, event_ref: EventRef) -> Result<()> {
         let now = self.now();
         let mut state = self.state.lock();
-        let ours = state.membership == membership && state.consumer.progress(place, now);
+        let ours = state.membership == membership && state.consumer.progress(event_ref, now);
         drop(state);
         self.kick.notify_one();
         if ours { Ok(()) } else { Err(too_late()) }
     }
 
     /// Keeps an event for the handler that works on it; whether it is still this consumer's.
-    pub(super) fn keep(&self, membership: u64, place: Place) -> bool {
+    pub(super) fn keep(&self, membership: u64, event_ref: EventRef) -> bool {
         let now = self.now();
         let mut state = self.state.lock();
-        let ours = state.membership == membership && state.consumer.holds(place, now);
+        let ours = state.membership == membership && state.consumer.holds(event_ref, now);
         drop(state);
         self.kick.notify_one();
         ours
     }
 
     /// Why the work on an event should stop, as far as the sink knows.
-    pub(super) fn stop_reason(&self, membership: u64, place: Place) -> Option<CancelLevel> {
+    pub(super) fn stop_reason(&self, membership: u64, event_ref: EventRef) -> Option<CancelLevel> {
         let state = self.state.lock();
         if !matches!(state.phase, Phase::Open) {
             return Some(CancelLevel::Closed);
         }
-        let is_ours = state.membership == membership && state.consumer.is_in_time(place, self.now());
+        let is_ours = state.membership == membership && state.consumer.is_in_time(event_ref, self.now());
         (!is_ours || !self.lease.holds()).then_some(CancelLevel::Fenced)
     }
 
@@ -463,16 +463,16 @@ impl DeliveryBuffer {
     }
 
     /// These events are not this consumer's after all: answers to them are too late.
-    pub(super) fn withdraw(&self, places: &[Place]) {
+    pub(super) fn withdraw(&self, event_refs: &[EventRef]) {
         let mut state = self.state.lock();
-        for place in places {
-            state.consumer.settled(*place);
-            state.events.remove(place);
+        for event_ref in event_refs {
+            state.consumer.settled(*event_ref);
+            state.events.remove(event_ref);
         }
         let mut late = Vec::new();
         for ack in &mut state.acks {
             let before = ack.events.len();
-            ack.events.retain(|event| !places.contains(&event.place));
+            ack.events.retain(|event| !event_refs.contains(&event.event_ref));
             if ack.events.len() < before {
                 late.extend(ack.told.take());
             }
@@ -512,10 +512,10 @@ impl DeliveryBuffer {
     }
 
     /// Works on what is held, and wakes the callers that can go on because of it.
-    pub(super) fn with<T>(&self, work: impl FnOnce(&mut Held<'_>) -> T) -> T {
+    pub(super) fn with<T>(&self, work: impl FnOnce(&mut Contents<'_>) -> T) -> T {
         let mut state = self.state.lock();
-        let State { consumer, events, news, .. } = &mut *state;
-        let result = work(&mut Held { consumer, events, news });
+        let State { consumer, events, gaps_and_deletions, .. } = &mut *state;
+        let result = work(&mut Contents { consumer, events, gaps_and_deletions });
         let more = state.has_more();
         drop(state);
         if more {
@@ -564,26 +564,26 @@ impl Drop for Waiting<'_> {
 }
 
 /// What a sink holds, for its task.
-pub(super) struct Held<'a> {
+pub(super) struct Contents<'a> {
     pub(super) consumer: &'a mut Consumer,
-    pub(super) events: &'a mut HashMap<Place, Event, RandomState>,
-    pub(super) news: &'a mut VecDeque<Item<()>>,
+    pub(super) events: &'a mut HashMap<EventRef, Event, RandomState>,
+    pub(super) gaps_and_deletions: &'a mut VecDeque<Item<()>>,
 }
 
 impl State {
     /// The next of what lies ready; of events only while it is `sure` that they are not others' by now.
     fn serve(&mut self, now: u64, sure: bool, batch: BatchId) -> Option<Item<Delivered>> {
-        match self.news.pop_front() {
+        match self.gaps_and_deletions.pop_front() {
             Some(Item::Gap(gap)) => return Some(Item::Gap(gap)),
             Some(Item::Deleted) => return Some(Item::Deleted),
             Some(Item::Event(())) | None => {}
         }
         let consumer = self.member.filter(|_| sure)?;
-        let Handed { place, count } = self.consumer.next(now, batch)?;
-        let event = self.events.get(&place)?.clone();
+        let Handed { event_ref, count } = self.consumer.next(now, batch)?;
+        let event = self.events.get(&event_ref)?.clone();
         self.meters.delivered.add(1);
         self.meters.redelivered.add((count > 1).into());
-        Some(Item::Event(Delivered { event, place, count, membership: self.membership, consumer }))
+        Some(Item::Event(Delivered { event, event_ref, count, membership: self.membership, consumer }))
     }
 
     fn is_sure(&self) -> bool {
@@ -597,7 +597,7 @@ impl State {
     }
 
     fn has_more(&self) -> bool {
-        !self.news.is_empty() || (self.consumer.has_next() && self.is_sure())
+        !self.gaps_and_deletions.is_empty() || (self.consumer.has_next() && self.is_sure())
     }
 
     fn is_ready(&self) -> bool {
@@ -613,14 +613,14 @@ impl State {
         self.consumer.wants_more()
     }
 
-    fn answered(&mut self, membership: u64, place: Place, now: u64) -> Result<u32> {
+    fn answered(&mut self, membership: u64, event_ref: EventRef, now: u64) -> Result<u32> {
         if self.has_ended() {
             return Err(ended());
         }
         if self.membership != membership {
             return Err(too_late());
         }
-        match self.consumer.answered(place, now) {
+        match self.consumer.answered(event_ref, now) {
             Answered::Counts(count) => Ok(count),
             Answered::Again => Err(Error::conflict("an answer to the event is on its way already")),
             Answered::TooLate => Err(too_late()),

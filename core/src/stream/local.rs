@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use ponos_engine::stream::StreamSink;
+use ponos_engine::stream::StreamListener;
 use ponos_model::stream::cursor::{Cursor, Step};
 use ponos_model::stream::record::{Batch, EventId};
 use ponos_model::stream::rotation::Taken;
@@ -137,16 +137,16 @@ impl LocalStream {
     fn advance(&self, last: EventId) -> bool {
         let mut turned = false;
         self.known.send_if_modified(|known| {
-            // Only an older life's end, or an answer that was overtaken, is smaller; an end of all life is 0.
-            let news = last > known.last || (last.generation == 0 && known.last.generation != 0);
-            if news {
+            // Ignore a smaller position: it comes from an old generation or a late reply. Generation 0 means that the stream was deleted.
+            let is_new = last > known.last || (last.generation == 0 && known.last.generation != 0);
+            if is_new {
                 turned = last.generation != known.last.generation;
                 if turned {
                     known.over = known.over.max(known.last.generation);
                 }
                 known.last = last;
             }
-            news && self.known.receiver_count() > 0 // mostly nobody waits, and waking nobody takes a while too
+            is_new && self.known.receiver_count() > 0 // mostly nobody waits, and waking nobody takes a while too
         });
         turned
     }
@@ -175,7 +175,7 @@ fn size(batch: &Batch) -> usize {
     batch.records.iter().map(|record| record.packed().len()).sum()
 }
 
-impl StreamSink for LocalStream {
+impl StreamListener for LocalStream {
     fn wants_events(&self) -> bool {
         self.known.receiver_count() > 0
     }

@@ -207,11 +207,11 @@ impl MergedReader {
     /// Takes in what the streams have ready; whether there was something.
     fn arrive(&mut self, context: &mut Context<'_>) -> Result<bool> {
         let (mut some, mut ended, now) = (false, 0, self.now());
-        // Each has room of its own: one that is full must not keep away what its events wait for.
-        let room = (FULL / self.readers.len()).max(1);
+        // Each has capacity of its own: one that is full must not keep away what its events wait for.
+        let capacity = (FULL / self.readers.len()).max(1);
         for (input, reader) in self.readers.iter_mut().enumerate() {
             let Input { stream, part } = self.inputs[input];
-            while self.merge.held(input) < room {
+            while self.merge.buffered(input) < capacity {
                 match reader.as_mut().poll_next(context) {
                     Poll::Pending => break,
                     Poll::Ready(None) => {

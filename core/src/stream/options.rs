@@ -9,7 +9,7 @@ use ponos_model::limits::CALL;
 use ponos_model::name;
 use ponos_model::policy::{Policy, Ttl};
 use ponos_model::stream::bookmark::Bookmark;
-use ponos_model::stream::group::LaneId;
+use ponos_model::stream::group::PartitionId;
 use ponos_model::stream::log::{Retention, WhenBehind};
 use ponos_model::stream::record::{MAX_HEADER, MAX_HEADERS, MAX_KEY};
 use ponos_model::stream::settings::{Order, Settings, Start};
@@ -504,7 +504,7 @@ impl SinkOptions {
 const DAY_MS: u64 = 24 * 3_600_000;
 
 /// The most partitions of a group.
-const MAX_PARTITIONS: LaneId = 1_024;
+const MAX_PARTITIONS: PartitionId = 1_024;
 
 /// Whole milliseconds, rounded up: a short time is not none.
 pub(super) fn millis(time: Duration) -> u64 {

@@ -5,7 +5,7 @@ mod log_reader;
 use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
-use ponos_model::stream::cursor::{Cursor, Gap, Turn};
+use ponos_model::stream::cursor::{Cursor, Gap, Transition};
 use ponos_model::stream::record::EventId;
 use ponos_model::stream::settings::Start;
 
@@ -73,11 +73,12 @@ impl Stream {
             && id != EventId::default()
         {
             let generation = tail.map_or(0, |tail| tail.last.generation);
-            let common = self.shared.trace(id).await?.ok_or_else(|| other_life(self.shared.whole_id(id)))?;
+            let common =
+                self.shared.trace(id).await?.ok_or_else(|| other_incarnation(self.shared.global_id(id)))?;
             let mut cursor = Cursor::behind(id);
-            return Ok(match cursor.turn(Some(common), generation) {
-                Turn::Back(gap) => (cursor, Some(gap)),
-                Turn::On | Turn::Ended => (cursor, None),
+            return Ok(match cursor.enter_generation(Some(common), generation) {
+                Transition::Back(gap) => (cursor, Some(gap)),
+                Transition::On | Transition::Ended => (cursor, None),
             });
         }
         let Some(tail) = tail else { return Ok((Cursor::default(), None)) };
@@ -96,7 +97,7 @@ impl Stream {
     }
 }
 
-pub(super) fn other_life(id: EventId) -> Error {
+pub(super) fn other_incarnation(id: EventId) -> Error {
     Error::not_found(format!("the event {id} is of a life of the stream that has ended"))
 }
 

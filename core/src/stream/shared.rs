@@ -10,7 +10,7 @@ use ponos_base::rt::Tasks;
 use ponos_base::time::{self, Instant};
 use ponos_engine::Engine;
 use ponos_engine::step::Home;
-use ponos_engine::stream::{StreamEngine, StreamId, StreamSink, Tail};
+use ponos_engine::stream::{StreamEngine, StreamId, StreamListener, Tail};
 use ponos_handler::Quarantine;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
@@ -84,7 +84,7 @@ impl Shared {
         tokio::runtime::Handle::try_current().map_err(|_| no_runtime())?;
         let deadline = time::now() + timeout;
         let local = Arc::new(LocalStream::default());
-        let sink: Arc<dyn StreamSink> = local.clone();
+        let sink: Arc<dyn StreamListener> = local.clone();
         let opening = if is_inspected {
             id.codec = time::within(deadline, "opening", stored_codec(&**engine, &id)).await?;
             engine.inspect_stream(id.clone(), Arc::downgrade(&sink))
@@ -109,13 +109,13 @@ impl Shared {
         link: Arc<dyn StreamEngine>,
         local: Arc<LocalStream>,
     ) -> Result<Self> {
-        let ClientContext { engine, timeout, max_value, quarantine, janitor, .. } = client.clone();
+        let ClientContext { engine, timeout, max_value, quarantine, expiry_task, .. } = client.clone();
         let tasks = Tasks::new().ok_or_else(no_runtime)?;
         Ok(Self {
             tracker: PolicyTracker::new(
                 Object::new(&id.scope, Kind::Stream, &id.name, ""),
                 engine.clone(),
-                janitor,
+                expiry_task,
             ),
             id,
             is_inspected,
@@ -164,7 +164,7 @@ impl Shared {
     }
 
     /// The same for this open one.
-    pub(super) async fn end_life(&self) -> Result<bool> {
+    pub(super) async fn end_incarnation(&self) -> Result<bool> {
         let existed =
             time::within(self.deadline(), "destroying", destroy(&self.client, &self.id, &*self.link)).await?;
         self.tracker.learn_end();
@@ -207,7 +207,7 @@ impl Shared {
         time::within(self.deadline(), "looking into the past of the stream", self.link.lineage()).await
     }
 
-    /// Asks the engine what is left of a position of the past; nothing if that was in another life of the stream.
+    /// Asks the engine what is left of a position of the past; nothing if that was in another incarnation of the stream.
     pub(super) async fn trace(&self, at: EventId) -> Result<Option<EventId>> {
         Ok(self.lineage().await?.common(at))
     }
@@ -324,11 +324,11 @@ async fn release(shared: Weak<Shared>, ending: Ending) {
         let wait =
             next.map(|next| Duration::from_millis(next.saturating_sub(stream.engine.now())).min(LONGEST));
         drop(stream);
-        let news = async { due.changed().await.is_ok() };
+        let changed = async { due.changed().await.is_ok() };
         let told = match wait {
-            None => news.await,
+            None => changed.await,
             Some(wait) => tokio::select! {
-                told = news => told,
+                told = changed => told,
                 _ = time::sleep_by(clock, time::after(wait)) => {
                     let Some(stream) = shared.upgrade() else { return };
                     local.released();

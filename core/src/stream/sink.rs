@@ -17,7 +17,7 @@ use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_model::handler::call::CancelLevel;
 use ponos_model::name;
 use ponos_model::stream::consumer::Rules;
-use ponos_model::stream::group::{ConsumerId, Place};
+use ponos_model::stream::group::{ConsumerId, EventRef};
 use ponos_model::stream::record::EventId;
 use ponos_model::stream::settings::{Settings, Start};
 use tokio::sync::Notify;
@@ -60,7 +60,7 @@ struct Inner {
     /// The events whose handlers still run after an injected crash.
     crashed: Mutex<Vec<Ticket>>,
     /// If it is the sink of a part.
-    whole: OnceLock<Weak<PartedSink>>,
+    parted: OnceLock<Weak<PartedSink>>,
 }
 
 impl Drop for Inner {
@@ -172,7 +172,7 @@ impl Stream {
             self.shared.part_index(),
         ));
         let (shared, group) = (self.shared.clone(), group.to_owned());
-        let life = membership.generation();
+        let incarnation = membership.generation();
         let task = Task::new(
             shared.clone(),
             buffer.clone(),
@@ -189,11 +189,11 @@ impl Stream {
             group,
             runtime: OnceLock::new(),
             crashed: Mutex::default(),
-            whole: OnceLock::new(),
+            parted: OnceLock::new(),
         };
         let sink = LogSink { inner: Arc::new(inner) };
         // The join may have created the stream.
-        self.shared.after_write(life, self.shared.deadline()).await;
+        self.shared.after_write(incarnation, self.shared.deadline()).await;
         Ok((sink, settings))
     }
 
@@ -345,8 +345,8 @@ pub struct Ticket {
     pub membership: u64,
     /// The sink's name in the group.
     pub consumer: ConsumerId,
-    /// The lane of the group, and the event's number.
-    pub place: Place,
+    /// The partition of the group, and the event's number.
+    pub place: EventRef,
 }
 
 /// An event that a sink has delivered: acknowledge it ([`ack`](Answer::ack)), or give it back
@@ -403,8 +403,8 @@ impl Delivery {
     /// The sink that has delivered it.
     #[must_use]
     pub fn sink(&self) -> Sink {
-        let whole = self.inner.whole.get().and_then(Weak::upgrade);
-        Sink(whole.map_or_else(|| Source::Log(LogSink { inner: self.inner.clone() }), Source::Parts))
+        let parted = self.inner.parted.get().and_then(Weak::upgrade);
+        Sink(parted.map_or_else(|| Source::Log(LogSink { inner: self.inner.clone() }), Source::Parts))
     }
 
     /// Its ticket.
@@ -498,8 +498,8 @@ impl<'a> Answer<'a> {
 
     /// Tells the group that the program still works on the event: its `ack_wait` starts again. No round trip.
     pub fn progress(self) -> Result<()> {
-        let Ticket { membership, place, .. } = self.ticket;
-        let done = self.inner.buffer.progress(membership, place);
+        let Ticket { membership, place: event_ref, .. } = self.ticket;
+        let done = self.inner.buffer.progress(membership, event_ref);
         done.map_err(|error| error.at("sink.progress", &self.inner.group))
     }
 
@@ -527,8 +527,8 @@ impl<'a> Answer<'a> {
     /// The event, as the part of a step.
     pub(crate) fn part(self) -> Ack<'a> {
         let Inner { shared, buffer, group, .. } = self.inner;
-        let Ticket { membership, consumer, place } = self.ticket;
-        Ack { shared, buffer, group, membership, consumer, place }
+        let Ticket { membership, consumer, place: event_ref } = self.ticket;
+        Ack { shared, buffer, group, membership, consumer, event_ref }
     }
 }
 
@@ -539,14 +539,14 @@ impl Inner {
         tickets: impl IntoIterator<Item = Ticket>,
         fate: AckKind,
     ) -> Result<()> {
-        let place_of = |ticket: Ticket| (ticket.membership, ticket.place);
+        let event_ref_of = |ticket: Ticket| (ticket.membership, ticket.place);
         let (hears, refused) = if self.injects_crashes() {
             let (surviving, crash) = self.without_crashed(tickets, &fate);
-            let (hears, refused) = self.buffer.answer(surviving.into_iter().map(place_of), fate);
+            let (hears, refused) = self.buffer.answer(surviving.into_iter().map(event_ref_of), fate);
             let crash = self.after_cancellation(crash).await;
             (hears, crash.and(refused))
         } else {
-            self.buffer.answer(tickets.into_iter().map(place_of), fate)
+            self.buffer.answer(tickets.into_iter().map(event_ref_of), fate)
         };
         let told = async { hears.await.unwrap_or_else(|_| Err(Error::closed("the sink is closed"))) };
         let heard = time::within(self.shared.deadline(), "the answer", told).await;

@@ -1,7 +1,7 @@
 //! The task of a sink: keeps it a member of its group, takes events for it, and sends its answers.
 //!
 //! `ack` sends what the program answered, `claim` gets events (`speculative` hands them out before the group has said yes),
-//! `assignment` shares lanes with the other consumers. Each asks the engine for one thing at a time, so what the task
+//! `assignment` shares partitions with the other consumers. Each asks the engine for one thing at a time, so what the task
 //! believes of the group is never older than its last request; where others were faster the engine says so and the task
 //! looks again.
 
@@ -21,7 +21,7 @@ use ponos_model::stream::crashes::Crashes;
 use ponos_model::stream::cursor as history;
 use ponos_model::stream::cursor::Cursor;
 use ponos_model::stream::failures::Failures;
-use ponos_model::stream::group::{Answer, LaneId, Place, Request, Taking, Waiting};
+use ponos_model::stream::group::{Answer, EventRef, PartitionId, Request, Taking, Waiting};
 use ponos_model::stream::settings::Settings;
 use tokio::sync::{Notify, watch};
 
@@ -65,15 +65,15 @@ pub(super) struct Task {
     /// Told of changes of the group.
     group_changed: Arc<Notify>,
     seat: Arc<Mutex<Seat>>,
-    /// Whether it had no room when it last looked for events.
+    /// Whether it had no capacity when it last looked for events.
     was_full: bool,
     known: watch::Receiver<Known>,
     /// How far the stream had gone when it looked last, and in which generation.
     seen: Cursor,
     /// The generation of the stream when it last found itself in its group.
     member_generation: u64,
-    /// The lanes it takes from, each with its cursor and what waits in it.
-    lanes: BTreeMap<LaneId, Lane>,
+    /// The partitions it takes from, each with its cursor and what waits in it.
+    partitions: BTreeMap<PartitionId, Partition>,
     scan: Scan,
     /// When it last looked for waiting events that are due, by the engine's clock.
     gathered: u64,
@@ -82,12 +82,12 @@ pub(super) struct Task {
     /// Whether something was asked for whose answer was lost: the group may give it more than it knows.
     doubt: bool,
     /// What was handed out while the group was being asked for it, and what it was asked, until it has confirmed that.
-    unconfirmed: Option<(Vec<Place>, Vec<Taking>)>,
+    unconfirmed: Option<(Vec<EventRef>, Vec<Taking>)>,
     /// Whether it has joined and not looked at the group since.
     is_new: bool,
     /// Whether it was the only member when it looked last.
     alone: bool,
-    /// Whether a lane is given up once its events are answered.
+    /// Whether a partition is given up once its events are answered.
     handing_on: bool,
     /// How many events were handed out when it looked last, and since when it is so many.
     pace: (u64, Instant),
@@ -102,18 +102,18 @@ pub(super) struct Task {
     dead_letter_policies: BTreeMap<String, Policy>,
 }
 
-/// What the task believes of a lane.
+/// What the task believes of a partition.
 #[derive(Debug, Default)]
-struct Lane {
+struct Partition {
     cursor: u64,
     waiting: BTreeMap<u64, Waiting>,
     crashes: BTreeMap<u64, Crashes>,
     failures: Failures,
 }
 
-/// What a part of a turn came to.
+/// What a part of a round came to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Turn {
+enum Progress {
     /// There may be more to do.
     Worked,
     /// There is nothing to do now.
@@ -141,7 +141,7 @@ impl Task {
     ) -> Self {
         let known = shared.local.watch();
         let seen = Cursor::behind(known.borrow().last);
-        let (lanes, scan) = (BTreeMap::new(), Scan::default());
+        let (partitions, scan) = (BTreeMap::new(), Scan::default());
         Self {
             seat: shared.local.seats.add(&group),
             shared,
@@ -153,7 +153,7 @@ impl Task {
             known,
             seen,
             member_generation: 0,
-            lanes,
+            partitions,
             scan,
             was_full: false,
             gathered: 0,
@@ -192,11 +192,11 @@ impl Task {
             if self.buffer.is_closing() {
                 return self.leave().await;
             }
-            match self.turn().await {
-                Ok(Turn::Idle) if !self.look => self.wait().await,
+            match self.run_round().await {
+                Ok(Progress::Idle) if !self.look => self.wait().await,
                 // Also if it has only found out that it has to look again: nothing else would wake it.
-                Ok(Turn::Worked | Turn::Idle) => tokio::task::yield_now().await,
-                Ok(Turn::Fenced) => self.rejoin().await?,
+                Ok(Progress::Worked | Progress::Idle) => tokio::task::yield_now().await,
+                Ok(Progress::Fenced) => self.rejoin().await?,
                 Err(error) if error.passes() => {
                     tracing::debug!(group = self.group, %error, "a sink waits for the engine");
                     (self.look, self.doubt) = (true, true);
@@ -208,27 +208,27 @@ impl Task {
     }
 
     /// Does what there is to do, once.
-    async fn turn(&mut self) -> Result<Turn> {
+    async fn run_round(&mut self) -> Result<Progress> {
         if self.buffer.take_doubt() {
             (self.look, self.doubt) = (true, true);
         }
         self.shared.refresh_policy().await?;
         self.follow_history().await?;
-        let mut turn = self.settle().await?;
-        if turn != Turn::Fenced {
+        let mut run_round = self.settle().await?;
+        if run_round != Progress::Fenced {
             self.report_if_due().await;
         }
-        if turn != Turn::Fenced && self.look {
-            turn = turn.and(self.refresh_group().await?);
+        if run_round != Progress::Fenced && self.look {
+            run_round = run_round.and(self.refresh_group().await?);
         }
-        if turn != Turn::Fenced && self.idle_for().is_some_and(|idle| idle >= HOARD) {
-            turn = turn.and(self.share().await?);
+        if run_round != Progress::Fenced && self.idle_for().is_some_and(|idle| idle >= HOARD) {
+            run_round = run_round.and(self.share().await?);
         }
-        if turn != Turn::Fenced {
-            turn = turn.and(self.expire_prefetched().await?);
-            turn = turn.and(self.take().await?);
+        if run_round != Progress::Fenced {
+            run_round = run_round.and(self.expire_prefetched().await?);
+            run_round = run_round.and(self.take().await?);
         }
-        Ok(turn)
+        Ok(run_round)
     }
 
     /// Goes along when the stream comes to another generation. What was lost is reported, and what this consumer believes of
@@ -243,22 +243,22 @@ impl Task {
         let common = match (self.seen.at.generation, last.generation) {
             (0, _) | (_, 0) => None,
             // The group says where to go on, so this only sizes the gap.
-            _ => self.shared.lineage().await?.estimate_common(self.seen.place()),
+            _ => self.shared.lineage().await?.estimate_common(self.seen.position()),
         };
-        // The end of a life is reported when it has joined the next.
-        if let history::Turn::Back(gap) = self.seen.turn(common, last.generation) {
+        // The end of an incarnation is reported when it has joined the next.
+        if let history::Transition::Back(gap) = self.seen.enter_generation(common, last.generation) {
             self.scan = Scan::default();
-            self.forget_lanes();
+            self.forget_partitions();
             self.withdraw_unconfirmed();
-            self.buffer.with(|held| held.news.push_back(Item::Gap(gap)));
+            self.buffer.with(|contents| contents.gaps_and_deletions.push_back(Item::Gap(gap)));
         }
         Ok(())
     }
 
-    /// For how long events have lain ready that others could have: those of a lane with an owner are the owner's.
+    /// For how long events have lain ready that others could have: those of a partition with an owner are the owner's.
     fn idle_for(&mut self) -> Option<Duration> {
-        let (handed, ready) = self.buffer.with(|held| held.consumer.pace());
-        if handed != self.pace.0 || ready == 0 || self.alone || self.settings.lanes().is_some() {
+        let (handed, ready) = self.buffer.with(|contents| contents.consumer.pace());
+        if handed != self.pace.0 || ready == 0 || self.alone || self.settings.partitions().is_some() {
             self.pace = (handed, time::now());
         }
         (ready > 0 && !self.alone).then(|| time::since(self.pace.1))
@@ -267,8 +267,12 @@ impl Task {
     async fn wait(&mut self) {
         let expiry = self.buffer.until_expiry();
         let now = self.shared.engine.now();
-        let waiting = self.lanes.values().flat_map(|lane| lane.waiting.values()).map(|waiting| waiting.due);
-        // What was due and was not taken waits for room. What has become due since has only this timer.
+        let waiting = self
+            .partitions
+            .values()
+            .flat_map(|partition| partition.waiting.values())
+            .map(|waiting| waiting.due);
+        // What was due and was not taken waits for capacity. What has become due since has only this timer.
         let due = waiting.filter(|due| *due > self.gathered).min().map(|due| due.saturating_sub(now));
         let soonest = expiry
             .into_iter()
@@ -296,7 +300,7 @@ impl Task {
     #[boxed]
     async fn leave(&mut self) -> Result<()> {
         self.buffer.interrupt_handlers();
-        if self.settle().await? != Turn::Fenced {
+        if self.settle().await? != Progress::Fenced {
             self.give_back_unread().await?;
             let leaving = self.membership.apply(Request::Leave);
             time::within(self.shared.deadline(), "leaving the group", leaving).await?;
@@ -309,7 +313,7 @@ impl Task {
     }
 }
 
-impl Turn {
+impl Progress {
     const fn and(self, other: Self) -> Self {
         match (self, other) {
             (Self::Fenced, _) | (_, Self::Fenced) => Self::Fenced,

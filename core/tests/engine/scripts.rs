@@ -14,7 +14,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use ponos::Result;
 use ponos::engine::redis::Redis;
-use ponos::engine::stream::{StreamId, StreamSink};
+use ponos::engine::stream::{StreamId, StreamListener};
 use ponos::engine::{Engine, MapEngine, MapId, Request, Sink, Source, Verdict};
 use ponos::model::map::change::Batch;
 use ponos::model::map::entries::Entries;
@@ -120,7 +120,7 @@ async fn nobody_takes_events_that_the_server_has_lost() -> Result<()> {
     let lost = EventId { generation: last.generation + 1, ..last };
     let id = StreamId { scope: "s".into(), name: "s".into(), codec: "bytes".into() };
     for (heard, to, taken) in [(last, 3, false), (lost, 2, false), (EventId::default(), 2, true)] {
-        let sink: Arc<dyn StreamSink> = Arc::new(Follows(heard));
+        let sink: Arc<dyn StreamListener> = Arc::new(Follows(heard));
         let engine = connect(&server).await?;
         let link = engine.stream(id.clone(), Arc::downgrade(&sink)).await?;
         let member = link
@@ -138,7 +138,7 @@ async fn nobody_takes_events_that_the_server_has_lost() -> Result<()> {
 /// A sink that has heard of events up to this one.
 struct Follows(EventId);
 
-impl StreamSink for Follows {
+impl StreamListener for Follows {
     fn last(&self) -> EventId {
         self.0
     }

@@ -113,7 +113,7 @@ async fn a_handler_that_fails_with_the_error_of_its_child_is_not_retried() {
 }
 
 #[tokio::test]
-async fn parents_that_wait_for_results_lend_their_room_and_take_it_back() {
+async fn parents_that_wait_for_results_lend_their_capacity_and_take_it_back() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("p").await?;
         let (own, active) = (pool.clone(), Arc::new(AtomicUsize::new(0)));

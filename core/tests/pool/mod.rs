@@ -74,7 +74,7 @@ fn sleepers(kind: &str) -> (Handlers, tokio::sync::mpsc::UnboundedReceiver<Job>)
 /// Takes the next task, as the loop of another language does.
 async fn fetch(worker: &ponos::pool::Worker) -> Box<ponos::border::HostedTask> {
     loop {
-        soon("a task", worker.runtime().until(ponos::border::Condition::HasNews)).await;
+        soon("a task", worker.runtime().until(ponos::border::Condition::HasChanges)).await;
         let fetched = worker.runtime().exchange(Vec::new(), 1, |run| worker.task(run));
         if let Some(task) = fetched.expect("it has not ended").begins.pop() {
             return task;

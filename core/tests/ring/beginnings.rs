@@ -10,7 +10,7 @@ use ponos::ring::{Discovery, JoinOptions, Ring};
 use ponos::{ErrorKind, Result};
 use ponos_test_support::{free_address, soon, until};
 
-use super::faults::{self, addresses, is_whole};
+use super::faults::{self, addresses, is_complete};
 
 async fn join(address: &str, peers: &str) -> Ring {
     let url = format!("ring://{address}/test?partitions=32{peers}");
@@ -20,7 +20,7 @@ async fn join(address: &str, peers: &str) -> Ring {
 /// Waits until these are the members, and each of them has what it owns.
 async fn are_one(peers: &[&Ring]) {
     for peer in peers {
-        faults::until(peer, Duration::from_secs(40), is_whole(peers.len())).await;
+        faults::until(peer, Duration::from_secs(40), is_complete(peers.len())).await;
     }
 }
 

@@ -8,7 +8,7 @@ use ponos::ring::{Level, Ring, RingEventKind, Store, WriteOptions};
 use ponos::{ErrorKind, Result};
 use ponos_test_support::{free_address, soon};
 
-use super::faults::{addresses, is_whole, join_all, until, url};
+use super::faults::{addresses, is_complete, join_all, until, url};
 
 pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
 
@@ -102,7 +102,7 @@ async fn short_programs_that_quit_leave_the_ring_as_it_was() -> Result<()> {
         script.quit().await;
         script.quit().await;
     }
-    until(&peers[0], PATIENCE, is_whole(3)).await;
+    until(&peers[0], PATIENCE, is_complete(3)).await;
     assert_filled(&peers[0].store("s")?).await
 }
 
@@ -117,7 +117,7 @@ async fn a_replacement_that_waits_for_lost_peers_can_declare_them_lost() -> Resu
     let new = join_through(&all[0]).await?;
     until(&new, PATIENCE, |status| status.members.iter().filter(|member| member.live).count() == 4).await;
     new.declare_lost(&all[3..]).await?;
-    until(&new, PATIENCE, is_whole(4)).await;
+    until(&new, PATIENCE, is_complete(4)).await;
     assert_filled(&new.store("s")?).await
 }
 
@@ -152,7 +152,7 @@ async fn a_secret_is_changed_in_two_rolling_restarts_and_the_keys_stay() -> Resu
         for at in 0..2 {
             peers[at].leave().await?;
             peers[at] = Ring::join(&url(&all[at], &all, secrets)).await?;
-            until(&peers[at], PATIENCE, is_whole(2)).await;
+            until(&peers[at], PATIENCE, is_complete(2)).await;
             assert_filled(&peers[at].store("s")?).await?;
         }
     }

@@ -84,7 +84,7 @@ pub(crate) async fn until(peer: &Ring, within: Duration, is: impl Fn(&RingStatus
     }
 }
 
-pub(crate) fn is_whole(members: usize) -> impl Fn(&RingStatus) -> bool {
+pub(crate) fn is_complete(members: usize) -> impl Fn(&RingStatus) -> bool {
     move |status| status.ready && status.members.len() == members
 }
 
@@ -96,7 +96,7 @@ pub(crate) async fn join_all(own: &[String], all: &[String], more: &str) -> Vec<
         peers.push(peer.await.expect("no panic").expect("it joins"));
     }
     for peer in &peers {
-        until(peer, REMOVED, is_whole(all.len())).await;
+        until(peer, REMOVED, is_complete(all.len())).await;
     }
     peers
 }
@@ -158,7 +158,7 @@ async fn two_peers_may_die_one_after_the_other_with_two_copies() {
         store.set(&key.to_string(), "v").await.expect("two peers have it");
     }
     first.kill();
-    let moved = until(&peer, REMOVED * 3, is_whole(2)).await;
+    let moved = until(&peer, REMOVED * 3, is_complete(2)).await;
     println!("the others had new copies after {moved:?}");
     second.kill();
     for key in 0..KEYS {
@@ -244,7 +244,7 @@ async fn a_ring_that_was_split_soon_heals_by_itself_and_deleted_keys_stay_delete
     }
     tokio::time::sleep(Duration::from_secs(split)).await;
     line.cut(false);
-    let healed = until(&peers[1], REMOVED * 3, is_whole(3)).await;
+    let healed = until(&peers[1], REMOVED * 3, is_complete(3)).await;
     real_time_bound(healed, Duration::from_secs(15));
     println!("split for {split} s, whole again after {healed:?}");
     looks(&store, "unread", "ready=true live=3 value=None").await;

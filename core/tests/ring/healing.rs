@@ -10,7 +10,7 @@ use ponos_test_support::{Authority, free_address, soon};
 use tokio::net::TcpListener;
 
 use super::deployments::{PATIENCE, assert_filled, fill};
-use super::faults::{addresses, is_whole, join_all, until, url};
+use super::faults::{addresses, is_complete, join_all, until, url};
 
 /// Waits for the first event that reports a loss, and returns its partitions.
 async fn reported_loss(ring: &Ring) -> Result<Vec<usize>> {
@@ -35,7 +35,7 @@ async fn with_lost_silent_two_of_three_are_replaced_under_new_addresses() -> Res
     all_of(peers[1..].iter().map(Ring::close)).await;
     let urls = new.each_ref().map(|own| url(own, &old[..1], SILENT));
     let new = all_of(urls.iter().map(|url| Ring::join(url))).await.into_iter().collect::<Result<Vec<_>>>()?;
-    until(&new[0], PATIENCE, is_whole(3)).await;
+    until(&new[0], PATIENCE, is_complete(3)).await;
     assert_eq!(reported_loss(&peers[0]).await?.len(), 32);
     assert_filled(&new[1].store("s")?).await
 }
@@ -178,7 +178,7 @@ async fn a_client_that_is_older_than_the_survivor_is_not_outbid_by_it() -> Resul
     let old = join_all(&all[..2], &all[..2], "").await;
     let client = Ring::connect(&format!("ring://{}/test", all[0])).await?;
     let survivor = Ring::join(&url(&all[2], &all, "&lost_after=5s")).await?;
-    until(&client, PATIENCE, is_whole(3)).await;
+    until(&client, PATIENCE, is_complete(3)).await;
     all_of(old.iter().map(Ring::close)).await;
     until(&survivor, PATIENCE, |status| status.waiting_for.len() == 2).await;
     client.declare_lost(&all[..2]).await
@@ -208,7 +208,7 @@ async fn soak_a_hundred_peers_form_a_ring() -> Result<()> {
     let peers =
         all_of(urls.iter().map(|url| Ring::join(url))).await.into_iter().collect::<Result<Vec<_>>>()?;
     for peer in &peers {
-        until(peer, 6 * PATIENCE, is_whole(all.len())).await;
+        until(peer, 6 * PATIENCE, is_complete(all.len())).await;
     }
     println!("{} peers are ready after {:?}", all.len(), began.elapsed());
     // What the sockets of this process have written, without the headers of TCP and IP.

@@ -9,7 +9,7 @@ use ponos::ring::{EditOptions, Level, ReadOptions, Ring, Store, StoreOptions};
 use ponos::{ErrorKind, Result};
 
 use super::deployments::{PATIENCE, assert_filled, fill};
-use super::faults::{addresses, is_whole, join_all, until};
+use super::faults::{addresses, is_complete, join_all, until};
 
 fn store(ring: &Ring, copies: Option<usize>, answers: Option<Level>) -> Result<Store> {
     let mut options = StoreOptions::default();
@@ -31,7 +31,7 @@ async fn stores_keep_their_own_number_of_copies_through_a_leave() -> Result<()> 
     }
     assert_eq!(keys(&peers).await?, 200 + 400 + 600);
     peers[0].leave().await?;
-    until(&peers[1], PATIENCE, is_whole(3)).await;
+    until(&peers[1], PATIENCE, is_complete(3)).await;
     for copies in 1..=3 {
         let store = store(&peers[1], Some(copies), None)?;
         assert_filled(&store).await?;
@@ -49,7 +49,7 @@ async fn a_store_with_one_copy_does_not_make_the_ring_wait_for_a_dead_peer() -> 
     let (cache, safe) = (store(&peers[0], Some(1), None)?, peers[0].store("s")?);
     tokio::try_join!(fill(&cache, Level::All), fill(&safe, Level::All))?;
     peers[2].close().await;
-    until(&peers[0], 2 * PATIENCE, is_whole(2)).await;
+    until(&peers[0], 2 * PATIENCE, is_complete(2)).await;
     assert!((1..200).contains(&cache.count().await?));
     tokio::try_join!(fill(&cache, Level::All), assert_filled(&safe)).map(drop)
 }

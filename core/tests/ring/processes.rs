@@ -16,7 +16,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 
-use super::faults::{is_whole, until};
+use super::faults::{is_complete, until};
 
 /// Long enough for a loaded machine.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -36,7 +36,7 @@ async fn victim_peer() {
     let (mut orders, mut load) = (BufReader::new(orders).lines(), None);
     while let Some(order) = orders.next_line().await.unwrap() {
         match order.split(' ').collect::<Vec<_>>()[..] {
-            ["ready", members] => _ = until(&ring, PATIENCE, is_whole(members.parse().unwrap())).await,
+            ["ready", members] => _ = until(&ring, PATIENCE, is_complete(members.parse().unwrap())).await,
             ["set", key, acks] => {
                 let options = with_acks(acks.parse().unwrap());
                 store(&ring).set_with(key, key.to_owned(), options).await.unwrap();
@@ -96,7 +96,7 @@ async fn local(more: &str) -> Ring {
 async fn three([here, one, other]: [&str; 3]) -> (Ring, Remote, Remote) {
     let ring = local(here).await;
     let (mut one, mut other) = tokio::join!(Remote::join(&ring, one), Remote::join(&ring, other));
-    tokio::join!(one.order("ready 3"), other.order("ready 3"), until(&ring, PATIENCE, is_whole(3)));
+    tokio::join!(one.order("ready 3"), other.order("ready 3"), until(&ring, PATIENCE, is_complete(3)));
     (ring, one, other)
 }
 
@@ -203,7 +203,7 @@ async fn with_one_copy_every_key_is_readable_while_a_peer_joins_and_leaves() {
     let ring = local("&copies=1").await;
     let load = Load::start(&ring).await;
     let mut other = Remote::join(&ring, "").await;
-    until(&ring, PATIENCE, |status| is_whole(2)(status) && status.hints == 0).await;
+    until(&ring, PATIENCE, |status| is_complete(2)(status) && status.hints == 0).await;
     other.order("leave").await;
     drop(other);
     load.check().await;
@@ -220,7 +220,7 @@ async fn a_key_expires_at_the_same_time_after_a_transfer() {
     let before = store(&ring).page("").await.unwrap();
     assert_eq!(before.iter().filter(|(_, found)| found.expires.is_some()).count(), KEYS);
     let _other = Remote::join(&ring, "").await;
-    until(&ring, PATIENCE, |status| is_whole(2)(status) && status.keys < KEYS).await;
+    until(&ring, PATIENCE, |status| is_complete(2)(status) && status.keys < KEYS).await;
     assert_eq!(store(&ring).page("").await.unwrap(), before);
 }
 
@@ -243,7 +243,7 @@ async fn a_rolling_restart_of_all_peers_under_load_loses_nothing() {
     restarted[0].order("load").await;
     soon("the leave", ring.leave()).await.unwrap();
     let ring = local(&format!("&peers={}", restarted[0].address)).await;
-    until(&ring, PATIENCE, is_whole(3)).await;
+    until(&ring, PATIENCE, is_complete(3)).await;
     restarted[0].order("check").await;
     has(&store(&ring), 0..KEYS).await;
 }
@@ -274,7 +274,7 @@ async fn a_sloppy_write_is_kept_as_a_hint_until_its_owners_have_it() {
     assert_eq!(ring.status().await.unwrap().hints, 1);
     let _owners =
         tokio::join!(Remote::join_at(one.address, &ring, ""), Remote::join_at(other.address, &ring, ""));
-    until(&ring, PATIENCE, |status| is_whole(3)(status) && (status.hints, status.keys) == (0, 0)).await;
+    until(&ring, PATIENCE, |status| is_complete(3)(status) && (status.hints, status.keys) == (0, 0)).await;
     has(&store, [key]).await;
 }
 
@@ -283,7 +283,7 @@ async fn a_sloppy_write_is_kept_as_a_hint_until_its_owners_have_it() {
 async fn a_sloppy_write_has_two_acks_while_most_of_its_owners_are_dead() {
     let (ring, one, other) = three([""; 3]).await;
     let mut fourth = Remote::join(&ring, "").await;
-    tokio::join!(fourth.order("ready 4"), until(&ring, PATIENCE, is_whole(4)));
+    tokio::join!(fourth.order("ready 4"), until(&ring, PATIENCE, is_complete(4)));
     let (store, mut options) = (store(&ring), with_acks(2));
     let key = (0..KEYS).find(|key| !store.owners(&key.to_string(), false).unwrap().here).unwrap();
     options.stand_in = true;
@@ -308,7 +308,7 @@ async fn a_peer_that_was_paused_reports_its_lag_and_suspects_nobody() {
 async fn events_show_a_paused_peer_and_status_shows_the_leave_that_it_holds_up() {
     let ring = local("&copies=1").await;
     let other = Remote::join(&ring, "").await;
-    until(&ring, PATIENCE, is_whole(2)).await;
+    until(&ring, PATIENCE, is_complete(2)).await;
     let joined = event(&ring, 0, RingEventKind::Joined, &other.address).await;
     other.process.pause();
     let suspected = event(&ring, joined, RingEventKind::Suspected, &other.address).await;
@@ -349,7 +349,7 @@ async fn a_peer_is_replaced_by_a_newer_one_with_its_id() {
     fill(&store(&old), WriteOptions::default()).await;
     let new = local(&format!("&id=a&peers={}", one.address)).await;
     assert_eq!(soon("its end", old.events(u64::MAX)).await.unwrap_err().kind(), ErrorKind::Closed);
-    until(&new, PATIENCE, is_whole(3)).await;
+    until(&new, PATIENCE, is_complete(3)).await;
     has(&store(&new), 0..KEYS).await;
 }
 

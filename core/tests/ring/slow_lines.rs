@@ -8,7 +8,7 @@ use ponos::ErrorKind;
 use ponos::ring::{Level, ReadOptions, Ring, RingEventKind, Version, WriteOptions};
 use ponos_test_support::{Proxy, checks_real_time, free_address};
 
-use super::faults::{is_whole, until};
+use super::faults::{is_complete, until};
 
 const PATIENCE: Duration = Duration::from_secs(90);
 /// In bytes a second: 40 Mbit/s.
@@ -42,7 +42,7 @@ async fn speed_up_after_the_default_limit(proxy: &Proxy) {
 async fn a_read_with_the_version_of_a_write_sees_it_on_a_peer_that_lacks_it() {
     let first = Ring::join(FIRST).await.unwrap();
     let (second, proxy) = behind_proxy(&first, |_| {}).await;
-    tokio::join!(until(&first, PATIENCE, is_whole(2)), until(&second, PATIENCE, is_whole(2)));
+    tokio::join!(until(&first, PATIENCE, is_complete(2)), until(&second, PATIENCE, is_complete(2)));
     let (mut write, mut read) = (WriteOptions::default(), ReadOptions::default());
     (write.answers, read.answers) = (Some(Level::Count(1)), Some(Level::Count(1)));
     let (writer, reader) = (first.store("s").unwrap(), second.store("s").unwrap());
@@ -74,7 +74,7 @@ async fn large_values_soon_move_over_a_slow_line_once_and_hold_up_no_heartbeat()
         first.store("s").unwrap().set(&key.to_string(), vec![7; 1 << 20]).await.unwrap();
     }
     let (second, proxy) = behind_proxy(&first, |proxy| proxy.pace_requests(LINE)).await;
-    let took = until(&second, PATIENCE, |status| is_whole(2)(status) && status.keys == VALUES).await;
+    let took = until(&second, PATIENCE, |status| is_complete(2)(status) && status.keys == VALUES).await;
     let sent = proxy.passed().0 >> 20;
     assert!(sent < 2 * VALUES, "{sent} MiB were sent for {VALUES} MiB, in {took:?}");
     let events = second.events(0).await.unwrap();
@@ -90,7 +90,7 @@ async fn large_writes_and_reads_that_wait_for_a_slow_line_do_not_multiply() {
     const VALUES: usize = 24;
     let first = Ring::join(&format!("{FIRST}&timeout=60s")).await.unwrap();
     let (second, proxy) = behind_proxy(&first, |proxy| proxy.pace_requests(LINE)).await;
-    tokio::join!(until(&first, PATIENCE, is_whole(2)), until(&second, PATIENCE, is_whole(2)));
+    tokio::join!(until(&first, PATIENCE, is_complete(2)), until(&second, PATIENCE, is_complete(2)));
     let store = first.store("s").unwrap();
     let set = async |key: usize| store.set(&key.to_string(), vec![7; 1 << 20]).await.unwrap();
     join_all((0..VALUES).map(set)).await;
@@ -117,7 +117,7 @@ async fn a_join_waits_for_an_earlier_hand_over_unless_its_url_has_a_limit() {
     let (third, limited, ()) = tokio::join!(Ring::join(&url), Ring::join(&limited_url), speed_up);
     let error = limited.unwrap_err();
     assert!(error.message().contains("an earlier hand-over has"), "{error}");
-    until(&third.unwrap(), PATIENCE, is_whole(3)).await;
+    until(&third.unwrap(), PATIENCE, is_complete(3)).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -127,7 +127,7 @@ async fn declare_lost_waits_for_its_hand_over() {
     let url = format!("ring://127.0.0.1:0?peers={}", first.address());
     let (_second, proxy) = behind_proxy(&first, |_| {}).await;
     let lost = [Ring::join(&url).await.unwrap(), Ring::join(&url).await.unwrap()];
-    until(&first, PATIENCE, is_whole(4)).await;
+    until(&first, PATIENCE, is_complete(4)).await;
     fill(&first).await;
     proxy.pace_requests(VERY_SLOW_LINE);
     join_all(lost.iter().map(Ring::close)).await;

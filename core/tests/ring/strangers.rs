@@ -19,7 +19,7 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request, Status};
 use tonic_prost::ProstCodec;
 
-use super::faults::{is_whole, until};
+use super::faults::{is_complete, until};
 
 /// What a connection without TLS begins with, and the settings of HTTP/2 that have to follow.
 const HELLO: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0";
@@ -48,7 +48,7 @@ async fn a_thousand_connections_that_never_read_are_closed_and_take_little_memor
     let (ring, address) = (Ring::join("ring://127.0.0.1:0?partitions=16&timeout=30s").await?, free_address());
     let victim =
         Victim::start("ring::faults::victim_peer", &format!("ring://{address}?peers={}", ring.address()));
-    until(&ring, Duration::from_secs(60), is_whole(2)).await;
+    until(&ring, Duration::from_secs(60), is_complete(2)).await;
     let before = victim.peak_memory();
     // Some say nothing at all, some only begin, and some stop in the middle of a frame of 16 KiB.
     let half_open = [HELLO, b"\0\x40\0\x01\0\0\0\0\x01", &[0; 16_000]].concat();

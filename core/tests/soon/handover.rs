@@ -121,8 +121,8 @@ impl Team {
             let (before, starts) = (self.slots().await?, self.starts.lock().clone());
             tokio::time::sleep(Duration::from_millis(200)).await;
             let is_quiet = before == self.slots().await? && starts == *self.starts.lock();
-            let is_whole = before.values().sum::<usize>() == 1_024 && before.len() == self.workers.len();
-            Ok::<_, Error>(is_quiet && is_whole && before.values().all(|slots| *slots > share))
+            let is_complete = before.values().sum::<usize>() == 1_024 && before.len() == self.workers.len();
+            Ok::<_, Error>(is_quiet && is_complete && before.values().all(|slots| *slots > share))
         })
         .await
     }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ponos::engine::Engine;
 use ponos::engine::redis::Redis;
-use ponos::engine::stream::{StreamId, StreamSink};
+use ponos::engine::stream::{StreamId, StreamListener};
 use ponos::model::stream::group::{Edit, Group, Request, Settling, Taking};
 use ponos::model::stream::record::Batch;
 use ponos::model::stream::settings::Settings;
@@ -191,7 +191,7 @@ async fn an_inspected_stream_measures_like_an_open_one_and_keeps_its_limits() ->
 
 struct Deaf;
 
-impl StreamSink for Deaf {
+impl StreamListener for Deaf {
     fn last(&self) -> EventId {
         EventId::default()
     }
@@ -217,24 +217,27 @@ async fn the_script_edits_a_group_as_the_model_does() -> Result<()> {
     let link = engine.stream(id, std::sync::Weak::<Deaf>::new()).await?;
     let settings = Settings { order: Order::ByKey(2), ..Settings::default() };
     let state = |group: &Group| {
-        (group.lanes().to_vec(), group.pending_events().collect::<Vec<_>>(), group.members().len())
+        (group.partitions().to_vec(), group.pending_events().collect::<Vec<_>>(), group.members().len())
     };
     for seed in 1..=10 {
         let (name, mut chance) = (format!("g{seed}"), Chance::new(seed));
         let member =
             link.join(name.clone(), settings.clone(), Start::First).await?.member(&name, &settings)?;
-        for (lane, first) in [(0, 1), (1, 11)] {
-            member.apply(Request::Claim(lane)).await?;
+        for (partition, first) in [(0, 1), (1, 11)] {
+            member.apply(Request::Claim(partition)).await?;
             member
                 .apply(Request::Take(vec![Taking {
                     to: 20,
                     fresh: vec![(first, first + 9)],
-                    ..Taking::at(lane, 0)
+                    ..Taking::at(partition, 0)
                 }]))
                 .await?;
-            let parts =
-                vec![Settling { lane, back: vec![(first + 2, 7), (first + 7, 0)], ..Settling::default() }];
-            member.apply(Request::Settle { parts, whole: false }).await?;
+            let parts = vec![Settling {
+                partition,
+                back: vec![(first + 2, 7), (first + 7, 0)],
+                ..Settling::default()
+            }];
+            member.apply(Request::Settle { parts, is_atomic: false }).await?;
         }
         let mut model = Group::clone(&*link.find_group(&name).await?.expect("a group"));
         for step in 0..30 {

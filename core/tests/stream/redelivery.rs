@@ -8,7 +8,7 @@ use std::time::Duration;
 use ponos::engine::memory;
 use ponos::engine::reply::Address;
 use ponos::engine::step::{Outcome, Step};
-use ponos::engine::stream::{StreamEngine, StreamId, StreamSink};
+use ponos::engine::stream::{StreamEngine, StreamId, StreamListener};
 use ponos::engine::{Engine, MapEngine, MapId, Reply, Sink};
 use ponos::{Bytes, Item, Ponos, Result, Settings};
 use ponos_test_support::soon;
@@ -30,7 +30,7 @@ impl Engine for Ticking {
         self.memory.map(id, sink)
     }
 
-    fn stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Reply<'_, Arc<dyn StreamEngine>> {
+    fn stream(&self, id: StreamId, sink: Weak<dyn StreamListener>) -> Reply<'_, Arc<dyn StreamEngine>> {
         self.memory.stream(id, sink)
     }
 

@@ -70,7 +70,7 @@ pub struct TaskRun {
 }
 
 impl TaskRun {
-    /// Whether it is a resident, which takes no room of its worker and may move with its key.
+    /// Whether it is a resident, which takes no capacity of its worker and may move with its key.
     #[must_use]
     pub fn is_resident(&self) -> bool {
         self.kind == "resident"

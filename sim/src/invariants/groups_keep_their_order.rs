@@ -19,12 +19,12 @@ pub(super) fn check(seen: &Seen<'_>) -> Breaks {
     }
     let mut before: BTreeMap<(&str, &str), &Delivered> = BTreeMap::new();
     for delivered in &history.delivered {
-        let lane = match delivered.group {
+        let partition = match delivered.group {
             "total" => "",
             "keys" => &delivered.key,
             _ => continue,
         };
-        let other = before.insert((delivered.group, lane), delivered);
+        let other = before.insert((delivered.group, partition), delivered);
         let Some(other) = other.filter(|other| other.event != delivered.event) else { continue };
         if settled.get(&(other.group, other.event)).is_none_or(|at| *at > delivered.at) {
             breaks.push(format!("{other:?} was not settled when this came: {delivered:?}"));

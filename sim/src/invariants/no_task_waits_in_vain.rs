@@ -1,4 +1,4 @@
-//! P10: while a task without a key may start, and a live, connected worker that can run it has room, it starts within a
+//! P10: while a task without a key may start, and a live, connected worker that can run it has capacity, it starts within a
 //! [`MOMENT`]. That includes a task whose worker has closed or died (P4), and one beside a tenant that is at its limit (P7).
 //!
 //! While a fault may be felt there is no bound: the task may be on its way to a worker that is cut off. It applies again afterwards.

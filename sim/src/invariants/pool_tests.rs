@@ -12,7 +12,7 @@ const fn at(ms: u64) -> Moment {
     Moment { ms, order: ms }
 }
 
-/// Two workers with room for one task each. The first has run the task `a` from 1,000 to 2,000 ms.
+/// Two workers with capacity for one task each. The first has run the task `a` from 1,000 to 2,000 ms.
 struct Story {
     case: Case,
     history: History,
@@ -198,7 +198,7 @@ fn a_message_that_a_resident_has_lost_is_noticed() {
 }
 
 #[test]
-fn a_task_that_waits_beside_a_worker_with_room_is_noticed() {
+fn a_task_that_waits_beside_a_worker_with_capacity_is_noticed() {
     const NAME: &str = "no task waits in vain";
     Story::with_wait().excused_by(NAME, |story| story.run("c", 1, 1_000, 3_000).attempt);
     Story::with_wait().excused_by(NAME, |story| story.worker(1).lacks = Some("long"));

@@ -20,7 +20,7 @@ pub(crate) enum Way {
 
 /// What is true of one way.
 #[derive(Debug, Default)]
-pub(crate) struct Lane {
+pub(crate) struct Partition {
     /// When the last of what was sent arrives.
     pub(crate) arrives: u64,
     /// How many bytes were sent and not read.
@@ -42,8 +42,8 @@ pub(crate) struct Line {
     pub(crate) client: usize,
     /// The number of the server that it leads to.
     pub(crate) server: usize,
-    pub(crate) up: Lane,
-    pub(crate) down: Lane,
+    pub(crate) up: Partition,
+    pub(crate) down: Partition,
     /// What has come to the client and is not read yet.
     pub(crate) inbox: BytesMut,
     /// The server's side of it.
@@ -67,8 +67,8 @@ impl Line {
         Self {
             client,
             server,
-            up: Lane::default(),
-            down: Lane::default(),
+            up: Partition::default(),
+            down: Partition::default(),
             inbox: BytesMut::new(),
             socket: None,
             dialing: None,
@@ -81,7 +81,7 @@ impl Line {
         }
     }
 
-    pub(crate) const fn lane(&mut self, way: Way) -> &mut Lane {
+    pub(crate) const fn partition(&mut self, way: Way) -> &mut Partition {
         match way {
             Way::Up => &mut self.up,
             Way::Down => &mut self.down,
@@ -89,7 +89,7 @@ impl Line {
     }
 
     /// How many bytes more the server may send.
-    pub(crate) const fn room(&self) -> usize {
+    pub(crate) const fn capacity(&self) -> usize {
         WINDOW.saturating_sub(self.down.under_way)
     }
 

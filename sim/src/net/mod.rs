@@ -225,16 +225,17 @@ impl State {
         let Some(client) = self.lines.get(&id).map(|line| line.client) else { return };
         let (delay, rate) = (self.delay(client), self.weather[client].rate);
         let Some(line) = self.lines.get_mut(&id) else { return };
-        if let Some(last) = line.lane(way).last {
+        if let Some(last) = line.partition(way).last {
             // The line breaks in the middle of this, or right before it.
             line.doomed = last < bytes.len();
             bytes.truncate(last);
-            line.lane(way).last = Some(last - bytes.len());
+            line.partition(way).last = Some(last - bytes.len());
         }
-        let lane = line.lane(way);
-        lane.under_way += bytes.len();
-        lane.arrives = lane.arrives.max(now + delay) + bytes.len().checked_div(rate).unwrap_or(0) as u64;
-        let (at, doomed) = (lane.arrives, line.doomed);
+        let partition = line.partition(way);
+        partition.under_way += bytes.len();
+        partition.arrives =
+            partition.arrives.max(now + delay) + bytes.len().checked_div(rate).unwrap_or(0) as u64;
+        let (at, doomed) = (partition.arrives, line.doomed);
         if line.silent {
             line.held.push((way, bytes));
         } else {
@@ -250,7 +251,7 @@ impl State {
     pub(crate) fn end(&mut self, id: LineId, way: Way) {
         let now = self.ms();
         let Some(line) = self.lines.get_mut(&id) else { return };
-        line.lane(way).closing = true;
+        line.partition(way).closing = true;
         if way == Way::Up && line.halves == 0 {
             // Who gives up a connection throws away what has not left: else it would arrive when it was done again.
             line.held.clear();
@@ -258,7 +259,7 @@ impl State {
             line.up.arrives = line.up.arrives.min(under_way);
             line.given_up = Some(under_way);
         }
-        let at = line.lane(way).arrives.max(now);
+        let at = line.partition(way).arrives.max(now);
         if !line.silent {
             self.schedule(at, Event::Ends(id, way));
         }
@@ -280,14 +281,14 @@ impl State {
         line.silent = false;
         let (client, connected) = (line.client, line.socket.is_some());
         let held = std::mem::take(&mut line.held);
-        let closing = [Way::Up, Way::Down].map(|way| line.lane(way).closing.then_some(way));
+        let closing = [Way::Up, Way::Down].map(|way| line.partition(way).closing.then_some(way));
         let soonest = now + self.delay(client);
         // It arrives behind what had left before, and what is sent from now on does not overtake it.
         let arrives = [Way::Up, Way::Down].map(|way| {
-            let lane = self.lines.get_mut(&id).map(|line| line.lane(way));
-            lane.map_or(soonest, |lane| {
-                lane.arrives = lane.arrives.max(soonest);
-                lane.arrives
+            let partition = self.lines.get_mut(&id).map(|line| line.partition(way));
+            partition.map_or(soonest, |partition| {
+                partition.arrives = partition.arrives.max(soonest);
+                partition.arrives
             })
         });
         let at = |way| if way == Way::Up { arrives[0] } else { arrives[1] };

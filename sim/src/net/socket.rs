@@ -87,7 +87,7 @@ impl AsyncRead for Reading {
         }
         let length = line.inbox.len().min(out.remaining());
         out.put_slice(&line.inbox.split_to(length));
-        let full = line.room() == 0;
+        let full = line.capacity() == 0;
         line.down.under_way -= length;
         if full {
             state.schedule(now, Event::Drained(*id));
@@ -105,12 +105,12 @@ impl AsyncWrite for Writing {
         let mut state = net.lock();
         let line = state.lines.get_mut(id).filter(|line| !line.cut && !line.down.ended);
         let Some(line) = line else { return Poll::Ready(Err(Error::from(ErrorKind::BrokenPipe))) };
-        let room = WINDOW.saturating_sub(line.up.under_way);
-        if room == 0 {
+        let capacity = WINDOW.saturating_sub(line.up.under_way);
+        if capacity == 0 {
             line.up.writer = Some(context.waker().clone());
             return Poll::Pending;
         }
-        let length = bytes.len().min(room);
+        let length = bytes.len().min(capacity);
         state.send(*id, Way::Up, Bytes::copy_from_slice(&bytes[..length]));
         Poll::Ready(Ok(length))
     }

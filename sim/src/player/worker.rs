@@ -1,4 +1,4 @@
-//! Workers of the pool: they come and go, with more or less room, and some lack a kind.
+//! Workers of the pool: they come and go, with more or less capacity, and some lack a kind.
 #![allow(clippy::disallowed_methods, reason = "a simulation's clock is that of its paused runtime")]
 
 use std::time::Duration;
@@ -45,11 +45,11 @@ impl Player {
     pub(super) async fn work(self) {
         let mut chance = chance_for(&self.stage, 700 + self.number as u64 + 16 * self.life);
         loop {
-            let room = *chance.pick(&[1, 2, 4, 4]);
+            let capacity = *chance.pick(&[1, 2, 4, 4]);
             // The first client runs all kinds, so that every task has a worker in the end.
             let lacks = Some(*chance.pick(&["short", "long", "fails", "resident"]));
             let lacks = lacks.filter(|_| self.number > 0 && chance.percent(30));
-            let Some((worker, living)) = self.at_last(|| self.join(room, lacks)).await else { return };
+            let Some((worker, living)) = self.at_last(|| self.join(capacity, lacks)).await else { return };
             let stays = Duration::from_millis(chance.between(5_000, 150_000));
             let is_over = timeout(stays, living.ended(&worker)).await.is_ok();
             if is_over || self.stage.ms() >= self.stage.case.active {
@@ -81,9 +81,9 @@ impl Player {
         }
     }
 
-    async fn join(&self, room: usize, lacks: Option<&'static str>) -> ponos::Result<(Worker, Living)> {
+    async fn join(&self, capacity: usize, lacks: Option<&'static str>) -> ponos::Result<(Worker, Living)> {
         let (stage, options) = (self.stage.clone(), self.work_options());
-        let options = if stage.case.defaults { options } else { options.concurrency(room) };
+        let options = if stage.case.defaults { options } else { options.concurrency(capacity) };
         let life = WorkerLife {
             client: self.number,
             concurrency: options.concurrency,

@@ -136,12 +136,12 @@ impl Store {
         }))
     }
 
-    /// Why there is no room for what a command may add.
+    /// Why there is no capacity for what a command may add.
     pub(crate) fn refuses_memory(&self, command: &Command) -> Option<Reply> {
         if command.is(flag::MEMORY) { self.refuses_any_memory() } else { None }
     }
 
-    /// Why there is no room for anything.
+    /// Why there is no capacity for anything.
     pub(crate) fn refuses_any_memory(&self) -> Option<Reply> {
         let most = self.settings.max_memory;
         let full = most > 0 && self.memory() > most;

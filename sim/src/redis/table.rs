@@ -111,7 +111,7 @@ pub(crate) fn find(words: &[Bytes]) -> Result<&'static Command, String> {
         if args.len() >= 128 {
             break;
         }
-        let room = 128 - args.len();
+        let capacity = 128 - args.len();
         args += &format!("'{:.room$}' ", String::from_utf8_lossy(word));
     }
     Err(format!("ERR unknown command '{first:.128}', with args beginning with: {args}"))

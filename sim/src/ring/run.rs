@@ -27,10 +27,10 @@ pub fn run(case: &Case, story: Story) -> Report {
     let mut world = World::new(case, story);
     world.run(case.active);
     world.heal();
-    while world.now < case.active + QUIET && !world.is_whole() {
+    while world.now < case.active + QUIET && !world.is_complete() {
         world.run(world.now + LOOK);
     }
-    world.history.healed = world.is_whole().then_some(world.now - case.active);
+    world.history.healed = world.is_complete().then_some(world.now - case.active);
     while world.now < case.active + QUIET && !world.differences().is_empty() {
         world.run(world.now + LOOK);
     }

@@ -356,7 +356,7 @@ impl World {
             Output::Applied(answer) => self.applied(answer),
             Output::FlushSoon => self.later(self.now + FLUSH, seat, Input::Flush),
             Output::Notice(from, notice) => self.notice(life, from, notice),
-            // No client of the simulation has commands without state, or waits for room.
+            // No client of the simulation has commands without state, or waits for capacity.
             Output::Results(..) | Output::Run { .. } | Output::Progress => {}
             Output::Lost(partitions) => self.history.reported.entry(life).or_default().extend(partitions),
             Output::ChangedRings(_) => self.reach("changed rings"),
@@ -527,7 +527,7 @@ impl World {
         if self.now < self.active {
             self.at(self.now + 500, Event::Look);
         }
-        if self.waiting.is_empty() || self.now >= self.active || !self.is_whole() {
+        if self.waiting.is_empty() || self.now >= self.active || !self.is_complete() {
             return;
         }
         let Some(fault) = self.waiting.pop_front() else { return };
@@ -558,11 +558,11 @@ impl World {
     }
 
     /// Whether all processes are there, are members, and have what they own.
-    pub(super) fn is_whole(&self) -> bool {
+    pub(super) fn is_complete(&self) -> bool {
         let Some(view) = self.seats.iter().find_map(|seat| seat.peer.as_ref()?.view()) else { return false };
         let lives: BTreeSet<PeerId> = self.seats.iter().map(|seat| seat.life).collect();
         let is_well = |seat: &Seat| {
-            let same = |peer: &Peer| peer.view() == Some(view) && peer.is_whole();
+            let same = |peer: &Peer| peer.view() == Some(view) && peer.is_complete();
             !seat.leaves && self.now >= seat.paused && seat.peer.as_ref().is_some_and(same)
         };
         !view.is_moving() && view.members() == lives && self.seats.iter().all(is_well)
@@ -570,7 +570,7 @@ impl World {
 
     /// What is not yet as it should be when nothing goes wrong: all owners have the same records, and nobody else has any.
     pub(super) fn differences(&self) -> Vec<String> {
-        if !self.is_whole() {
+        if !self.is_complete() {
             return vec!["not all peers are members that have what they own".to_owned()];
         }
         let peers: Vec<&Peer> = self.seats.iter().filter_map(|seat| seat.peer.as_ref()).collect();

@@ -45,13 +45,13 @@ impl Offer {
     /// The offer that a sync leaves. `pushes` includes this reply, if it is pushed.
     pub(crate) fn after(client: u64, sync: &Sync, synced: &Synced, pushes: Vec<u32>) -> Option<Self> {
         let claimed = synced.claimed.len() as u32;
-        let is_useful = (claimed < sync.room || !pushes.is_empty()) && !synced.more && !synced.draining;
+        let is_useful = (claimed < sync.capacity || !pushes.is_empty()) && !synced.more && !synced.draining;
         let is_small = pushes.len() < MAX_UNCONFIRMED_PUSHES
             && synced.claimed.iter().all(|task| task.body.len() <= MAX_BODY_BYTES);
         let next = Sync {
             number: sync.number + 1,
             confirmed: sync.number,
-            room: sync.room.saturating_sub(claimed),
+            capacity: sync.capacity.saturating_sub(claimed),
             running: sync.running + claimed,
             ends: Vec::new(),
             ..*sync
@@ -68,7 +68,7 @@ impl Offer {
         let next = Sync {
             number: self.next.number,
             confirmed: self.next.confirmed,
-            room: sync.room.saturating_sub(claimed),
+            capacity: sync.capacity.saturating_sub(claimed),
             running: sync.running + claimed,
             ..sync.clone()
         };
@@ -91,7 +91,7 @@ impl Offers {
     /// The offer of a worker that has room, and has just shown that it lives.
     pub(crate) fn open(&self, worker: &Worker, now: u64) -> Option<&Offer> {
         let (offer, heard) = self.0.get(worker)?;
-        (offer.next.room > 0 && heard.abs_diff(now) <= MAX_SILENCE_MS).then_some(offer)
+        (offer.next.capacity > 0 && heard.abs_diff(now) <= MAX_SILENCE_MS).then_some(offer)
     }
 
     pub(crate) fn set(&mut self, worker: Worker, offer: Option<Offer>) {

@@ -189,7 +189,7 @@ impl<'a> Run<'a> {
     fn push(&mut self, pool: &Object, Offer { client, next, mut pushes }: Offer, synced: Synced) {
         pushes.push(synced.claimed.len() as u32);
         self.applied.offers.push(((next.worker, pool.clone()), Offer::after(client, &next, &synced, pushes)));
-        let pushed = Pushed { worker: next.worker, number: next.number, room: next.room, synced };
+        let pushed = Pushed { worker: next.worker, number: next.number, capacity: next.capacity, synced };
         self.applied
             .notices
             .push(Notice::Object(pool.clone(), Event::Pool(pool::Notice::Pushed(Box::new(pushed)))));
@@ -207,7 +207,8 @@ impl<'a> Run<'a> {
         }
         let reply = answer?.try_into()?;
         if let Reply::Synced(synced) = &reply {
-            if (synced.more || synced.claimed.len() >= sync.room as usize) && sync.running < sync.room {
+            if (synced.more || synced.claimed.len() >= sync.capacity as usize) && sync.running < sync.capacity
+            {
                 self.applied.starved_claims += synced.claimed.len();
             }
             self.applied.claimed_tasks += synced.claimed.len();
@@ -236,7 +237,11 @@ impl<'a> Run<'a> {
 fn is_unhurried(sync: &Sync, synced: &Synced) -> bool {
     let has_succeeded = !sync.ends.is_empty()
         && sync.ends.iter().all(|end| matches!(end.ending, Ending::Done | Ending::Discard));
-    has_succeeded && sync.room > 0 && !synced.more && synced.claimed.is_empty() && synced.signals.is_empty()
+    has_succeeded
+        && sync.capacity > 0
+        && !synced.more
+        && synced.claimed.is_empty()
+        && synced.signals.is_empty()
 }
 
 /// A bug in one command must not end every applier that tries it.

@@ -34,7 +34,7 @@ pub use sqlite::SqliteUrl;
 pub use {
     address::{bracketed, host_of, is_address, with_brackets},
     lists::entries_in,
-    registry::{Place, Registry, is_registry},
+    registry::{Location, Registry, is_registry},
     ring::{Lost, PeerUrl, Role},
 };
 
@@ -183,8 +183,8 @@ impl Settings {
             let (parameters, file) = sqlite::read(path, &url, options)?;
             let engine = EngineUrl::Memory { name: format!("sqlite:{path}") };
             (parameters, engine, Deployment::of_file(file))
-        } else if let Some((place, _)) = database {
-            let (parameters, database) = postgres::read(place, &url, options)?;
+        } else if let Some((location, _)) = database {
+            let (parameters, database) = postgres::read(location, &url, options)?;
             (parameters, EngineUrl::Memory { name: database.to_string() }, Deployment::of_database(database))
         } else if url.scheme() == "memory" {
             let engine = memory(&url, options)?;

@@ -74,7 +74,7 @@ pub(super) fn of_disk(disk: &Disk, refusal: Option<Error>) -> Vec<Finding> {
     };
     let writes = refusal.map(|error| ("writes", (Severity::Danger, error.message().to_owned(), "")));
     let judgements = [("persistence", persistence), ("disk", space)].into_iter().chain(writes);
-    judgements.map(|(subject, judgement)| Finding::new(&disk.place, subject, judgement)).collect()
+    judgements.map(|(subject, judgement)| Finding::new(&disk.location, subject, judgement)).collect()
 }
 
 /// A severity, a message and a remedy.

@@ -39,16 +39,17 @@ impl Health {
     /// Notes why a call has failed, and logs each cause once.
     pub fn fail(&self, access: Access, cause: &Error) {
         let cause = cause.again().with_maybe_applied(false);
-        let mut is_news = false;
+        let mut has_changed = false;
         self.outage.send_modify(|outage| {
             let (needs, mut logged) =
                 outage.take().map_or((access, Vec::new()), |old| (old.needs, old.logged));
-            is_news = logged.len() < MAX_LOGGED_CAUSES && !logged.iter().any(|old| old == cause.message());
-            logged.extend(is_news.then(|| cause.message().to_owned()));
+            has_changed =
+                logged.len() < MAX_LOGGED_CAUSES && !logged.iter().any(|old| old == cause.message());
+            logged.extend(has_changed.then(|| cause.message().to_owned()));
             *outage = Some(Outage { cause: cause.again(), needs: needs.max(access), logged });
             self.has_outage.store(true, Ordering::Relaxed);
         });
-        if is_news {
+        if has_changed {
             crate::log!(warn, error = %cause, "this client cannot write");
         }
     }

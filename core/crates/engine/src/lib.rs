@@ -9,8 +9,8 @@
 //!    state that all accepted writes before it have left, and applies all of it or nothing.
 //! 2. **Numbered.** An accepted write that changes something gets the next revision of its generation,
 //!    beginning with 1. A write that changes nothing, or is refused, gets none.
-//! 3. **Told.** Every change is given to every [`Sink`] of the map, in order. An engine that may lose one says
-//!    so with [`Sink::lost`] as soon as it knows. The sink of the writer has the change, marked
+//! 3. **Told.** Every change is given to every [`MapListener`] of the map, in order. An engine that may lose one says
+//!    so with [`MapListener::lost`] as soon as it knows. The listener of the writer has the change, marked
 //!    [`Source::Reply`] or [`Source::Push`], before `write` returns.
 //! 4. **Kept.** [`MapEngine::log`] gives the last changes again, each with the id of its write. How many is
 //!    the engine's affair; that they are contiguous is not.
@@ -20,7 +20,7 @@
 //!    generation than ever before.
 //! 7. **A codec is for life.** The first write of a generation fixes the codec's name; a write with another is
 //!    refused as `Invalid`.
-//! 8. **Dropped is gone.** After a [`MapEngine`] is dropped its sink is notified no more; writes in flight may still
+//! 8. **Dropped is gone.** After a [`MapEngine`] is dropped its listener is notified no more; writes in flight may still
 //!    be applied.
 
 use std::future::{pending, ready};
@@ -47,10 +47,10 @@ pub use self::object::{ImportOptions, Listing, ObjectInfo, ObjectKind, Transfer}
 pub use self::statement::Statement;
 pub use self::status::ClientStatus;
 use paged::{Cursor, EntryPage};
-use pool::{PoolEngine, PoolId, PoolSink};
+use pool::{PoolEngine, PoolId, PoolListener};
 use reply::Address;
 use step::{Outcome, Step};
-use stream::{StreamEngine, StreamId, StreamSink};
+use stream::{StreamEngine, StreamId, StreamListener};
 
 #[doc(hidden)]
 pub mod crash_points;
@@ -99,7 +99,7 @@ pub struct Page {
 }
 
 /// Hears the changes of one map. Its methods are called in order and must not wait or call the engine.
-pub trait Sink: Send + Sync {
+pub trait MapListener: Send + Sync {
     /// The last change that it knows of.
     fn position(&self) -> Position {
         Position::default()
@@ -111,13 +111,17 @@ pub trait Sink: Send + Sync {
     fn knows(&self, _first: Position, _id: OpId, _count: u64) -> bool {
         false
     }
-    /// The engine has come to this change, which the sink may not know yet.
+    /// The engine has come to this change, which the listener may not know yet.
     fn reached(&self, _position: Position) {}
     /// From now on changes may be missed.
     fn lost(&self);
     /// Changes come again; some may have been missed.
     fn restored(&self);
 }
+
+/// The name of earlier releases, for engines in other repositories.
+#[doc(hidden)]
+pub use MapListener as Sink;
 
 /// An engine: opens maps and streams.
 pub trait Engine: Send + Sync {
@@ -130,25 +134,25 @@ pub trait Engine: Send + Sync {
         0
     }
 
-    /// Opens a map and subscribes `sink` to it: it gets all changes made after this resolves.
-    fn map(&self, id: MapId, sink: Weak<dyn Sink>) -> Reply<'_, Arc<dyn MapEngine>>;
+    /// Opens a map and subscribes `listener` to it: it gets all changes made after this resolves.
+    fn map(&self, id: MapId, listener: Weak<dyn MapListener>) -> Reply<'_, Arc<dyn MapEngine>>;
 
-    /// Opens a stream and subscribes `sink` to it: it gets all that happens after this resolves.
-    fn stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Reply<'_, Arc<dyn StreamEngine>>;
+    /// Opens a stream and subscribes `listener` to it: it gets all that happens after this resolves.
+    fn stream(&self, id: StreamId, listener: Weak<dyn StreamListener>) -> Reply<'_, Arc<dyn StreamEngine>>;
 
-    /// Opens a pool; `sink` hears of what it [listens](PoolEngine::listen) to. An engine may have none.
-    fn pool(&self, _id: PoolId, _sink: Weak<dyn PoolSink>) -> Reply<'_, Arc<dyn PoolEngine>> {
+    /// Opens a pool; `listener` hears of what it [listens](PoolEngine::listen) to. An engine may have none.
+    fn pool(&self, _id: PoolId, _listener: Weak<dyn PoolListener>) -> Reply<'_, Arc<dyn PoolEngine>> {
         Box::pin(ready(Err(Error::invalid("this engine has no pools"))))
     }
 
     /// As [`Engine::pool`], also for a user who may only read.
-    fn inspect_pool(&self, id: PoolId, sink: Weak<dyn PoolSink>) -> Reply<'_, Arc<dyn PoolEngine>> {
-        self.pool(id, sink)
+    fn inspect_pool(&self, id: PoolId, listener: Weak<dyn PoolListener>) -> Reply<'_, Arc<dyn PoolEngine>> {
+        self.pool(id, listener)
     }
 
     /// As [`Engine::pool`] without its checks, so that it succeeds while the pool's server is down.
-    fn unchecked_pool(&self, id: PoolId, sink: Weak<dyn PoolSink>) -> Reply<'_, Arc<dyn PoolEngine>> {
-        self.pool(id, sink)
+    fn unchecked_pool(&self, id: PoolId, listener: Weak<dyn PoolListener>) -> Reply<'_, Arc<dyn PoolEngine>> {
+        self.pool(id, listener)
     }
 
     /// Whether workers suspend a task after each checkpoint, so that a test notices effects outside of them.
@@ -237,14 +241,18 @@ pub trait Engine: Send + Sync {
         unsupported("list its objects")
     }
 
-    /// As [`Engine::map`], for reads only: it needs no right to write, and `sink` may hear nothing.
-    fn inspect_map(&self, id: MapId, sink: Weak<dyn Sink>) -> Reply<'_, Arc<dyn MapEngine>> {
-        self.map(id, sink)
+    /// As [`Engine::map`], for reads only: it needs no right to write, and `listener` may hear nothing.
+    fn inspect_map(&self, id: MapId, listener: Weak<dyn MapListener>) -> Reply<'_, Arc<dyn MapEngine>> {
+        self.map(id, listener)
     }
 
     /// As [`Engine::stream`], but reads change nothing and need no right to write. Lost notifications are not made up for.
-    fn inspect_stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Reply<'_, Arc<dyn StreamEngine>> {
-        self.stream(id, sink)
+    fn inspect_stream(
+        &self,
+        id: StreamId,
+        listener: Weak<dyn StreamListener>,
+    ) -> Reply<'_, Arc<dyn StreamEngine>> {
+        self.stream(id, listener)
     }
 
     /// Writes all objects of a scope to a file, with their parts.
@@ -307,7 +315,7 @@ pub trait MapEngine: Send + Sync {
     /// A copy has found that the engine has another history than the one up to this change.
     fn report_fork(&self, _known: Position) {}
 
-    /// Has the map begin a new generation if the sink knows changes that the engine has lost. An engine that loses
+    /// Has the map begin a new generation if the listener knows changes that the engine has lost. An engine that loses
     /// nothing has nothing to do.
     fn renew(&self) -> Reply<'_, ()> {
         Box::pin(ready(Ok(())))
@@ -326,10 +334,10 @@ pub trait MapEngine: Send + Sync {
     fn page(&self, cursor: Cursor, most: Option<usize>) -> Reply<'_, EntryPage> {
         Box::pin(async move {
             let page = match most {
-                Some(most) => self.scan_some(cursor.place, most).await?,
-                None => self.scan(cursor.place).await?,
+                Some(most) => self.scan_some(cursor.offset, most).await?,
+                None => self.scan(cursor.offset).await?,
             };
-            let next = (page.cursor != 0).then_some(Cursor { place: page.cursor, process: 0 });
+            let next = (page.cursor != 0).then_some(Cursor { offset: page.cursor, process: 0 });
             Ok(EntryPage { entries: page.entries, fields: 0, next, census: None })
         })
     }

@@ -23,7 +23,7 @@ const PAUSE: Duration = Duration::from_millis(50);
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Cursor {
     /// The server's own cursor.
-    pub place: u64,
+    pub offset: u64,
     /// The process that gave it; 0 for any.
     pub process: u64,
 }
@@ -76,7 +76,7 @@ pub fn is_interrupted(error: &Error) -> bool {
 
 /// Runs a read from its beginning until it is not interrupted, at most [`ATTEMPTS`] times.
 #[doc(hidden)]
-pub async fn whole<T, F: Future<Output = Result<T>>>(read: impl Fn() -> F) -> Result<T> {
+pub async fn consistent<T, F: Future<Output = Result<T>>>(read: impl Fn() -> F) -> Result<T> {
     let mut attempt = 1;
     loop {
         match read().await {

@@ -3,9 +3,9 @@
 //! # Rules
 //! 1. **As the model has it.** [`PoolEngine::apply`] replies and writes as [`machine::apply`](ponos_pool_model::pool::machine::apply)
 //!    does, on the state that all commands before it have left.
-//! 2. **Announced.** A [`PoolSink`] gets the notices of the topics that it [listens](PoolEngine::listen) to. An engine that may have
-//!    lost one says so with [`PoolSink::restored`].
-//! 3. **Room.** An engine that is full refuses the commands that [need room](Command::needs_room), and no others.
+//! 2. **Announced.** A [`PoolListener`] gets the notices of the topics that it [listens](PoolEngine::listen) to. An engine that may have
+//!    lost one says so with [`PoolListener::restored`].
+//! 3. **Capacity.** An engine that is full refuses the commands that [need storage](Command::needs_storage), and no others.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -31,12 +31,16 @@ pub struct PoolId {
 }
 
 /// A subscriber of one pool. Its methods must not wait or call the engine.
-pub trait PoolSink: Send + Sync {
+pub trait PoolListener: Send + Sync {
     /// The machine has announced this.
     fn notice(&self, notice: &Notice);
     /// Notices arrive again; some may have been lost.
     fn restored(&self);
 }
+
+/// The name of earlier releases, for engines in other repositories.
+#[doc(hidden)]
+pub use PoolListener as PoolSink;
 
 /// Which parts of a pool an engine has lost while it has kept the records.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -55,10 +59,10 @@ pub trait PoolEngine: Send + Sync {
     /// Returns the settings that it has. A migration may take long, so `timeout` is for each of its calls.
     fn open(&self, settings: Settings, timeout: Duration) -> Reply<'_, Settings>;
 
-    /// From now on the sink gets the notices of this topic.
+    /// From now on the listener gets the notices of this topic.
     fn listen(&self, topic: Topic) -> Reply<'_, ()>;
 
-    /// The sink does not get them any more.
+    /// The listener does not get them any more.
     fn ignore(&self, topic: Topic);
 
     /// Applies a command.

@@ -2,16 +2,16 @@
 //!
 //! # Rules
 //! 1. **Published once and in order.** [`StreamEngine::publish`] does what the [machine](ponos_store::machine)
-//!    does; the numbers of a life of a stream are contiguous from 1.
-//! 2. **Notified.** After a publish every [`StreamSink`] of the stream that [listens](StreamEngine::listen) is notified, with
+//!    does; the numbers of an incarnation of a stream are contiguous from 1.
+//! 2. **Notified.** After a publish every [`StreamListener`] of the stream that [listens](StreamEngine::listen) is notified, with
 //!    the events or without. An engine whose messages may get lost looks by itself, about once a second, and passes on what
-//!    it finds, also to sinks that do not listen.
+//!    it finds, also to listeners that do not listen.
 //! 3. **Kept.** [`StreamEngine::read`] gives events from a number on, beginning with the first that is still there.
 //!    Numbers between two events that it gives are never missing.
 //! 4. **Groups are as the model has them.** [`GroupEngine::apply`] decides as [`Group::apply`](ponos_model::stream::group)
 //!    does, on the state that everything before it has left. A membership lasts until the consumer leaves, or until a
 //!    while after its [`GroupEngine`] is dropped or its process is gone; the engine renews it meanwhile.
-//! 5. **Groups and what they have not settled end with the life of their stream.**
+//! 5. **Groups and what they have not settled end with the incarnation of their stream.**
 //! 6. **History has a name.** An [`EventId`] names one event for ever. An engine that may have lost events begins a new
 //!    generation before it takes new ones, and says by [`StreamEngine::lineage`] what is left of an older one.
 
@@ -30,7 +30,7 @@ pub use ponos_store::calls::{StreamId, Tail};
 use super::{Reply, unsupported};
 
 /// Hears of one stream. Its methods are called in order and must not wait or call the engine.
-pub trait StreamSink: Send + Sync {
+pub trait StreamListener: Send + Sync {
     /// The last event that it knows.
     fn last(&self) -> EventId;
     /// Whether anyone here wants to see events; else it is enough to say how far the stream goes.
@@ -41,7 +41,7 @@ pub trait StreamSink: Send + Sync {
     fn appended(&self, batch: &Batch);
     /// The stream has events up to this one, which may have been known. What is missing is to be read.
     fn grown(&self, last: EventId);
-    /// An event was taken out, which the sink may have already; or the stream's policy has changed.
+    /// An event was taken out, which the listener may have already; or the stream's policy has changed.
     fn removed(&self, id: EventId);
     /// A delayed event is due then, which may have been known.
     fn delayed(&self, due: u64);
@@ -63,12 +63,16 @@ pub trait StreamSink: Send + Sync {
     fn restored(&self);
 }
 
+/// The name of earlier releases, for engines in other repositories.
+#[doc(hidden)]
+pub use StreamListener as StreamSink;
+
 /// One stream at an engine.
 pub trait StreamEngine: Send + Sync {
     /// Publishes, or refuses to. The limits of `keep` apply where the stream's policy names none.
     fn publish<'a>(&'a self, request: &'a Publish, keep: Retention) -> Reply<'a, log::Verdict>;
 
-    /// From now on the sink is notified of everything as it happens; whether it was not before. Who only publishes does
+    /// From now on the listener is notified of everything as it happens; whether it was not before. Who only publishes does
     /// without.
     fn listen(&self) -> Reply<'_, bool>;
 
@@ -107,7 +111,7 @@ pub trait StreamEngine: Send + Sync {
     /// Appends the delayed events that are due.
     fn release(&self, keep: Retention) -> Reply<'_, ()>;
 
-    /// Ends the life of the stream; whether it had one.
+    /// Ends the incarnation of the stream; whether it had one.
     fn destroy(&self) -> Reply<'_, bool>;
 
     /// The groups of the stream as they are now.
@@ -174,7 +178,7 @@ pub trait GroupEngine: Send + Sync {
     /// Its name in the group.
     fn consumer(&self) -> ConsumerId;
 
-    /// The life of the stream that the group belongs to.
+    /// The incarnation of the stream that the group belongs to.
     fn generation(&self) -> u64;
 
     /// Whether the others were told when it joined. If not, each finds out by the time that it renews its own lease.
@@ -207,7 +211,7 @@ pub struct Beat {
     /// The heartbeats of the group, at least the oldest ones. Absent if its own was not raised.
     pub counts: Option<Vec<(ConsumerId, u64)>>,
     /// Whether the consumer has to read its group again. The message about a change may be lost.
-    pub has_news: bool,
+    pub has_updates: bool,
 }
 
 impl std::fmt::Debug for dyn GroupEngine {

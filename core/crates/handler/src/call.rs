@@ -22,7 +22,7 @@ pub struct Call<W> {
     pub cancellation: Cancellation,
 }
 
-/// The room of a call. Dropping it ends the call.
+/// The permit of a call. Dropping it ends the call.
 #[derive(Debug)]
 pub struct Permit<W: Work> {
     pub call: Call<W>,
@@ -139,7 +139,7 @@ impl<W: Work> Call<W> {
 impl<W: Work> Drop for Permit<W> {
     fn drop(&mut self) {
         let Call { runtime, id, .. } = &self.call;
-        drop(runtime.turn(|state| {
+        drop(runtime.update(|state| {
             // A handler that runs on in its language has to be told.
             let call = state.calls.get(*id)?;
             if call.data.number.is_some() && call.status().stage == Stage::Running {

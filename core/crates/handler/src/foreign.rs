@@ -35,9 +35,9 @@ pub struct Finished<W> {
 }
 
 impl<W: Work> Runtime<W> {
-    /// Starts at most `most` calls; `None` at the end. `take` gets the free room, and may fill it with work that no task waits for.
+    /// Starts at most `most` calls; `None` at the end. `take` gets the free capacity, and may fill it with work that no task waits for.
     pub fn fetch(&self, most: usize, take: impl FnOnce(usize) -> Vec<(Terms, W)>) -> Option<Fetched<W>> {
-        self.turn(|state| {
+        self.update(|state| {
             // After a pause of the process, the language may be here before the timers of the leases.
             for position in 0..state.leases.len() {
                 state.check_lease(position);
@@ -45,7 +45,7 @@ impl<W: Work> Runtime<W> {
             if state.asked.take().is_some() {
                 self.fetches.notify_waiters();
             }
-            for (terms, work) in take(most.min(state.calls.room())) {
+            for (terms, work) in take(most.min(state.calls.capacity())) {
                 let id = state.calls.admit(terms, Entry::new(Some(work), None));
                 state.calls.queue(id);
             }
@@ -70,7 +70,7 @@ impl<W: Work> Runtime<W> {
 
     /// Takes in how calls have ended, by their numbers. Returns those that no task waits for.
     pub fn reply(&self, ends: Vec<(u64, End)>) -> Vec<Finished<W>> {
-        self.turn(|state| {
+        self.update(|state| {
             let finish = |(number, end)| {
                 let id = state.fetched.remove(&number)?;
                 let entry = &mut state.calls.get(id)?.data;
@@ -105,7 +105,7 @@ impl<W: Work> Runtime<W> {
     pub async fn until_fetch(&self) {
         if self.host == Host::Foreign {
             let fetched = self.fetches.notified();
-            self.turn(|state| *state.asked.get_or_insert_with(time::machine));
+            self.update(|state| *state.asked.get_or_insert_with(time::machine));
             fetched.await;
         }
     }
@@ -129,7 +129,7 @@ impl<W: Work> Runtime<W> {
             }
             time::sleep_awake(time::awake() + TICK).await;
             let now = time::machine();
-            let length = self.turn(|state| {
+            let length = self.update(|state| {
                 if state.calls.next().is_some() || (now - probed >= PROBE && !state.fetched.is_empty()) {
                     probed = now;
                     state.asked.get_or_insert(now);

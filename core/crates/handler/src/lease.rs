@@ -84,7 +84,7 @@ impl Lease {
         let next_duty = |rules: &mut Rules, now| match rules.renew(now, engine()) {
             Some(beat) => Ok(Duty::Renew(beat)),
             None if rules.looks(now) => Ok(Duty::Look),
-            None => Err(Some(rules.next_turn())),
+            None => Err(Some(rules.next_deadline())),
         };
         let duties = async {
             loop {

@@ -37,7 +37,7 @@ impl<W: Work> Runtime<W> {
         if Arc::ptr_eq(lease, &self.lease) {
             return self.admit(terms);
         }
-        self.turn(|state| {
+        self.update(|state| {
             let position = state.position_of(lease);
             let term = state.check_lease(position);
             let mut permit = self.admit_to(&mut state.calls, terms);
@@ -57,7 +57,7 @@ impl<W: Work> Runtime<W> {
     pub async fn follow_lease(&self, lease: &Arc<Lease>) -> Infallible {
         let position = self.state.lock().position_of(lease);
         loop {
-            lease.leaves(self.turn(|state| state.check_lease(position))).await;
+            lease.leaves(self.update(|state| state.check_lease(position))).await;
         }
     }
 }

@@ -46,13 +46,13 @@ pub struct Runtime<W> {
 /// What can be waited for.
 #[derive(Clone, Copy, Debug)]
 pub enum Condition {
-    HasRoom,
+    HasCapacity,
     /// Fewer handlers run than the limit allows.
     MayStart,
     IsClosing,
     IsClosed,
     /// The language has something to fetch.
-    HasNews,
+    HasChanges,
     /// The watchdog has something to watch.
     IsBusy,
     /// A timer is earlier than the one that is set.
@@ -133,11 +133,11 @@ impl<W: Work> Runtime<W> {
 
     /// Reads or changes the calls, as they are at this moment.
     pub fn with<T>(&self, act: impl FnOnce(&mut Calls<Entry<W>>) -> T) -> T {
-        self.turn(|state| act(&mut state.calls))
+        self.update(|state| act(&mut state.calls))
     }
 
     /// Work may own anything, so `act` has to return what it removes, to be dropped without the lock.
-    pub(crate) fn turn<T>(&self, act: impl FnOnce(&mut State<W>) -> T) -> T {
+    pub(crate) fn update<T>(&self, act: impl FnOnce(&mut State<W>) -> T) -> T {
         let mut state = self.state.lock();
         state.calls.pass(Now { time: time::since(self.began), term: self.lease.term() });
         let result = act(&mut state);
@@ -167,8 +167,8 @@ impl<W: Work> Runtime<W> {
     /// Ends time limits, graces and leases in time.
     pub(crate) async fn keep_time(&self) -> Infallible {
         loop {
-            let (due, term) = self.turn(|state| {
-                let due = state.calls.next_turn();
+            let (due, term) = self.update(|state| {
+                let due = state.calls.next_deadline();
                 state.timer = due.unwrap_or(Duration::MAX);
                 (due, state.calls.now().term)
             });
@@ -183,7 +183,7 @@ impl<W: Work> Runtime<W> {
 
     /// Tells all handlers that nobody waits for them, and ends the loop of the language. Returns how many there were.
     pub fn end(&self) -> usize {
-        let abandoned: Vec<_> = self.turn(|state| {
+        let abandoned: Vec<_> = self.update(|state| {
             state.has_ended = true;
             state.calls.end();
             state.publish();
@@ -197,15 +197,15 @@ impl<W: Work> State<W> {
     fn meets(&self, condition: Condition) -> bool {
         let calls = &self.calls;
         match condition {
-            Condition::HasRoom => calls.room() > 0,
+            Condition::HasCapacity => calls.capacity() > 0,
             Condition::MayStart => calls.may_start(),
             Condition::IsClosing => calls.is_closing(),
             Condition::IsClosed => calls.is_closed(),
-            Condition::HasNews => {
+            Condition::HasChanges => {
                 self.has_ended || self.asked.is_some() || !self.cancels.is_empty() || calls.next().is_some()
             }
             Condition::IsBusy => self.asked.is_some() || calls.iter().len() > 0,
-            Condition::NeedsTimer => calls.next_turn().is_some_and(|due| due < self.timer),
+            Condition::NeedsTimer => calls.next_deadline().is_some_and(|due| due < self.timer),
         }
     }
 
@@ -218,7 +218,7 @@ impl<W: Work> State<W> {
             let entry = &mut call.data;
             if let Some(sender) = &entry.status {
                 sender.send_if_modified(|known| {
-                    is_news(std::mem::replace(known, status), status, entry.number)
+                    has_changed(std::mem::replace(known, status), status, entry.number)
                 });
             }
             if status.stage == Stage::Running
@@ -236,7 +236,7 @@ impl<W: Work> State<W> {
 }
 
 /// No task has to wake up for the start of a call in another language.
-fn is_news(before: Status, after: Status, number: Option<u64>) -> bool {
+fn has_changed(before: Status, after: Status, number: Option<u64>) -> bool {
     let is_foreign = number.is_some() && after.stage == Stage::Running;
     before.level != after.level || before.interrupt != after.interrupt || !is_foreign
 }

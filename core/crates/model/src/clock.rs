@@ -120,8 +120,8 @@ impl Clock {
         let tolerated = JUMP + fresh.unsure + self.unsure;
         let slept = moved > JUMP.cast_signed() && (moved - difference).unsigned_abs() <= tolerated;
         // A new note was written after the last look.
-        let is_news = ![self.heard, self.former, self.said].contains(&told);
-        let knows_better = is_news && told.age > self.asked.saturating_sub(self.born);
+        let has_changed = ![self.heard, self.former, self.said].contains(&told);
+        let knows_better = has_changed && told.age > self.asked.saturating_sub(self.born);
         if told != self.heard {
             self.former = self.heard;
         }

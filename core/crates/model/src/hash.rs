@@ -1,4 +1,4 @@
-//! Hashes that are the same in every process: which lane a key belongs to, and which consumer should own it.
+//! Hashes that are the same in every process: which partition a key belongs to, and which consumer should own it.
 
 /// A hash map whose order depends only on what was done with it, so that a seed replays a simulation.
 pub type FixedMap<K, V> = std::collections::HashMap<K, V, foldhash::fast::FixedState>;

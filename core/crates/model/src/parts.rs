@@ -82,7 +82,7 @@ pub fn owner_of(scope: &str) -> Option<&str> {
     (Part::of_scope(scope).is_some() || copy_scope(owner) == scope).then_some(owner)
 }
 
-/// The part of a key or a tenant. It uses the high bits of the hash, because the slots and lanes inside a part use the low ones.
+/// The part of a key or a tenant. It uses the high bits of the hash, because the slots and partitions inside a part use the low ones.
 #[must_use]
 pub fn index_of(name: &[u8], count: usize) -> usize {
     (((hash::stable(name) >> 32) * count as u64) >> 32) as usize

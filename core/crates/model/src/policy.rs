@@ -170,7 +170,7 @@ impl Policy {
 
     /// The time from a write until something of it can expire.
     #[must_use]
-    pub fn shortest_life_ms(&self) -> Option<u64> {
+    pub fn shortest_ttl_ms(&self) -> Option<u64> {
         self.ttl_ms().into_iter().chain(self.max_age_ms()).min()
     }
 

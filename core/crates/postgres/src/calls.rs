@@ -21,7 +21,7 @@ use crate::announcement;
 use crate::connection::first_row;
 use crate::database::Database;
 use crate::keys::{self, Bounds};
-use crate::link::Lane;
+use crate::link::Traffic;
 use crate::schema::{self, FORMAT};
 use crate::sessions::SessionMark;
 
@@ -117,11 +117,13 @@ impl Calls {
         let submit = async |Submitted { data, flags }: &Submitted| {
             if format == 1 {
                 return database
-                    .query(Lane::Turns, &self.submit_of_format_1, &[(&&data[..], Type::BYTEA)])
+                    .query(Traffic::Commits, &self.submit_of_format_1, &[(&&data[..], Type::BYTEA)])
                     .await;
             }
             let flagged = [&[FLAGS_MARKER, flags.unwrap_or_default().0], &data[..]].concat();
-            database.query(Lane::Turns, &self.submit, &[(&flagged, Type::BYTEA), (&wakes, Type::BOOL)]).await
+            database
+                .query(Traffic::Commits, &self.submit, &[(&flagged, Type::BYTEA), (&wakes, Type::BOOL)])
+                .await
         };
         // An error of one says nothing about the others.
         let is_alone = batches.len() == 1;
@@ -132,7 +134,7 @@ impl Calls {
     }
 
     pub(crate) async fn wait_for_replica(&self, database: &Database) -> Result<()> {
-        database.query(Lane::Turns, &self.wait_for_replica, &[]).await.map(drop)
+        database.query(Traffic::Commits, &self.wait_for_replica, &[]).await.map(drop)
     }
 
     pub(crate) async fn poll(&self, database: &Database, poll: &Poll) -> Result<Polled> {
@@ -143,9 +145,9 @@ impl Calls {
             (&signed(poll.channels.iter().map(|channel| channel.0)), Type::INT8_ARRAY),
             (&poll.patience.map(|patience| time::whole_ms(patience).cast_signed()), Type::INT8),
         ];
-        let lane = if poll.mode == PollMode::Overlapped { Lane::Queries } else { Lane::Turns };
+        let traffic = if poll.mode == PollMode::Overlapped { Traffic::Queries } else { Traffic::Commits };
         let statement = if poll.mode == PollMode::Long { &self.long_poll } else { &self.poll };
-        let rows = database.query(lane, statement, &parameters).await?;
+        let rows = database.query(traffic, statement, &parameters).await?;
         let head = rows.last().map(numbers).unwrap_or_default();
         if let Some(&[pid, clock_lead, ..]) = head.get(HEAD_LENGTH_OF_FORMAT_1..) {
             database.note_session(pid as i32);
@@ -198,15 +200,20 @@ impl Calls {
             (&(database.is_direct() && commit.applier == client), Type::BOOL),
         ];
         if format > 1 {
-            return column(&first_row(database.query(Lane::Turns, &self.commit, &parameters).await?)?, 0);
+            return column(
+                &first_row(database.query(Traffic::Commits, &self.commit, &parameters).await?)?,
+                0,
+            );
         }
         let of_commit = &parameters[..WRITE_COMMIT_PARAMETERS];
-        let is_stored =
-            column(&first_row(database.query(Lane::Turns, &self.commit_of_format_1, of_commit).await?)?, 0)?;
+        let is_stored = column(
+            &first_row(database.query(Traffic::Commits, &self.commit_of_format_1, of_commit).await?)?,
+            0,
+        )?;
         if is_stored && announcement.is_some() {
             let notify = format!("SELECT pg_catalog.pg_notify('{}', $1)", schema::channel(&database.schema));
             // Without it, the others find the commit at their next poll.
-            drop(database.query(Lane::Turns, &notify, &[(&announcement, Type::TEXT)]).await);
+            drop(database.query(Traffic::Commits, &notify, &[(&announcement, Type::TEXT)]).await);
         }
         Ok(is_stored)
     }
@@ -237,8 +244,8 @@ impl Calls {
             (&bytes, Type::INT8_ARRAY),
             (&vacancy, Type::INT8),
         ];
-        let lane = if purpose == Purpose::Turn { Lane::Turns } else { Lane::Queries };
-        read_fetched(needs, &database.query(lane, &self.fetch, &parameters).await?)
+        let traffic = if purpose == Purpose::Turn { Traffic::Commits } else { Traffic::Queries };
+        read_fetched(needs, &database.query(traffic, &self.fetch, &parameters).await?)
     }
 }
 
@@ -309,20 +316,20 @@ fn read_fetched(needs: &[Need], rows: &[Row]) -> Result<Fetched> {
     let [now, run, number, token, ref requests @ ..] = numbers(first)[..] else { return Err(unexpected()) };
     let mut parts = vec![Part::default(); needs.len()];
     for row in rows {
-        let place = usize::try_from(column::<i32>(row, 0)? - 1).ok().filter(|place| *place < needs.len());
-        let place = place.ok_or_else(unexpected)?;
+        let index = usize::try_from(column::<i32>(row, 0)? - 1).ok().filter(|index| *index < needs.len());
+        let index = index.ok_or_else(unexpected)?;
         match column(row, 2)? {
             Some(front) => {
                 let rest: Option<&[u8]> = column(row, 3)?;
                 keys::add_row(
-                    &mut parts[place],
-                    &needs[place],
+                    &mut parts[index],
+                    &needs[index],
                     front,
                     rest.unwrap_or_default(),
                     column(row, 4)?,
                 );
             }
-            None => parts[place].count = numbers(row).first().map_or(0, |count| *count as usize),
+            None => parts[index].count = numbers(row).first().map_or(0, |count| *count as usize),
         }
     }
     let requests = requests.first().copied().zip(requests.get(1).copied());

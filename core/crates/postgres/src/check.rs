@@ -14,7 +14,7 @@ const OLD_SNAPSHOT: u64 = 1_000_000;
 const FILLING_QUEUE: f64 = 0.1;
 
 /// The settings and the state of a database.
-struct Facts {
+struct DatabaseInfo {
     version: String,
     /// The hosted service that runs it, if that keeps copies of its data which Postgres does not show.
     provider: Option<String>,
@@ -41,7 +41,7 @@ struct Facts {
     roles_with_excess: Option<String>,
 }
 
-impl Facts {
+impl DatabaseInfo {
     async fn of(database: &Database) -> Result<Self> {
         let row = database.ask(include_str!("questions/deployment.sql")).await?;
         let count = |column| row.get::<_, i64>(column).unsigned_abs();
@@ -67,27 +67,27 @@ impl Facts {
 }
 
 pub(crate) async fn durability(database: &Database) -> Result<Durability> {
-    let facts = Facts::of(database).await?;
+    let info = DatabaseInfo::of(database).await?;
     Ok(Durability::new(
-        if facts.flushes { Persistence::SyncedLog } else { Persistence::Log },
-        Some(facts.replicas),
-        facts.waits_for_replica.into(),
+        if info.flushes { Persistence::SyncedLog } else { Persistence::Log },
+        Some(info.replicas),
+        info.waits_for_replica.into(),
         Some("noeviction".to_owned()),
     ))
 }
 
 pub(crate) async fn findings(database: &Database, format: i32) -> Result<Vec<Finding>> {
-    let facts = Facts::of(database).await?;
+    let info = DatabaseInfo::of(database).await?;
     let obstacles = Obstacles(database.ask(Obstacles::QUESTION).await?);
     let mut judgements = vec![
-        ("version", version(&facts, format)),
-        ("persistence", persistence(&facts)),
-        ("replicas", replicas(&facts)),
-        ("vacuum", vacuum(&facts)),
-        ("notifications", notifications(&facts, database.can_listen().await)),
-        ("isolation", isolation(&facts)),
-        ("requests", requests(&facts)),
-        ("rights", rights(&facts, format)),
+        ("version", version(&info, format)),
+        ("persistence", persistence(&info)),
+        ("replicas", replicas(&info)),
+        ("vacuum", vacuum(&info)),
+        ("notifications", notifications(&info, database.can_listen().await)),
+        ("isolation", isolation(&info)),
+        ("requests", requests(&info)),
+        ("rights", rights(&info, format)),
     ];
     let link = database.connector.link().await?;
     let refusal = link.refusal_of_second(&database.connector.targets().main).await;
@@ -96,34 +96,37 @@ pub(crate) async fn findings(database: &Database, format: i32) -> Result<Vec<Fin
         (Severity::Danger, message, "raise max_connections or the limit of the role")
     });
     judgements
-        .extend(writes(&facts, &obstacles).or(lack_of_connections).map(|judgement| ("writes", judgement)));
+        .extend(writes(&info, &obstacles).or(lack_of_connections).map(|judgement| ("writes", judgement)));
     if format > 1 {
         let task: Option<String> = database.ask("SELECT ponos.doubtful_skip()").await?.get(0);
         judgements.extend(task.map(|task| ("once", doubtful_skip(&task))));
     }
-    let place = link.host.to_string();
-    Ok(judgements.into_iter().map(|(subject, judgement)| Finding::new(&place, subject, judgement)).collect())
+    let location = link.host.to_string();
+    Ok(judgements
+        .into_iter()
+        .map(|(subject, judgement)| Finding::new(&location, subject, judgement))
+        .collect())
 }
 
 fn fine(message: &str) -> Judgement {
     (Severity::Ok, message.to_owned(), "")
 }
 
-fn persistence(facts: &Facts) -> Judgement {
-    if facts.flushes {
+fn persistence(info: &DatabaseInfo) -> Judgement {
+    if info.flushes {
         return fine("each write is flushed to the disk before it returns");
     }
     (Severity::Danger, "a power cut can damage the database".into(), "set fsync = on")
 }
 
-fn replicas(facts: &Facts) -> Judgement {
-    if let Some(provider) = facts.provider.as_ref().filter(|_| facts.replicas == 0) {
+fn replicas(info: &DatabaseInfo) -> Judgement {
+    if let Some(provider) = info.provider.as_ref().filter(|_| info.replicas == 0) {
         return fine(&format!(
             "{provider} manages the failover: its console shows whether that is turned on"
         ));
     }
-    let (severity, message, remedy) = match (facts.replicas, facts.waits_for_replica) {
-        (0, true) if !facts.has_senders => {
+    let (severity, message, remedy) = match (info.replicas, info.waits_for_replica) {
+        (0, true) if !info.has_senders => {
             (Severity::Danger, "writes wait for a replica, and there is none", "start a replica")
         }
         (0, _) => (Severity::Warning, "no replica can take over if this server fails", "add a replica"),
@@ -137,26 +140,26 @@ fn replicas(facts: &Facts) -> Judgement {
     (severity, message.into(), remedy)
 }
 
-fn vacuum(facts: &Facts) -> Judgement {
-    if !facts.vacuums {
+fn vacuum(info: &DatabaseInfo) -> Judgement {
+    if !info.vacuums {
         return (
             Severity::Danger,
             "autovacuum is off, so the tables only grow".into(),
             "set autovacuum = on",
         );
     }
-    if facts.snapshot_age < OLD_SNAPSHOT {
+    if info.snapshot_age < OLD_SNAPSHOT {
         return fine("dead rows are removed");
     }
-    let message = format!("a snapshot is {} transactions old, so the tables grow", facts.snapshot_age);
+    let message = format!("a snapshot is {} transactions old, so the tables grow", info.snapshot_age);
     (Severity::Warning, message, "end the oldest transaction in pg_stat_activity")
 }
 
-fn notifications(facts: &Facts, can_listen: bool) -> Judgement {
-    if facts.notification_queue >= FILLING_QUEUE {
+fn notifications(info: &DatabaseInfo, can_listen: bool) -> Judgement {
+    if info.notification_queue >= FILLING_QUEUE {
         let message = format!(
             "the queue of notifications is {:.0} % full; from 50 % on, clients poll",
-            facts.notification_queue * 100.0
+            info.notification_queue * 100.0
         );
         return (Severity::Warning, message, "end the session that listens and stays in a transaction");
     }
@@ -170,30 +173,29 @@ fn notifications(facts: &Facts, can_listen: bool) -> Judgement {
     )
 }
 
-fn isolation(facts: &Facts) -> Judgement {
-    if facts.isolation != "serializable" {
+fn isolation(info: &DatabaseInfo) -> Judgement {
+    if info.isolation != "serializable" {
         return fine("transactions of ponos abort no others");
     }
     let remedy = "set default_transaction_isolation to read committed for the role of ponos";
     (Severity::Warning, "transactions of ponos are serializable, and can abort yours".into(), remedy)
 }
 
-fn requests(facts: &Facts) -> Judgement {
-    if facts.unapplied > 0 && facts.refused == 0 {
+fn requests(info: &DatabaseInfo) -> Judgement {
+    if info.unapplied > 0 && info.refused == 0 {
         let message =
-            format!("{} request(s) of transactions wait, and no program applies them", facts.unapplied);
+            format!("{} request(s) of transactions wait, and no program applies them", info.unapplied);
         return (Severity::Warning, message, "start a worker");
     }
-    if facts.refused == 0 {
+    if info.refused == 0 {
         return fine("no request of a transaction was refused");
     }
     let remedy = "read the view requests, then call retry_refused or discard_refused";
-    (Severity::Warning, format!("{} request(s) of transactions were refused", facts.refused), remedy)
+    (Severity::Warning, format!("{} request(s) of transactions were refused", info.refused), remedy)
 }
 
-fn version(facts: &Facts, format: i32) -> Judgement {
-    let server =
-        format!("the server has version {:.20}", facts.version.split(' ').next().unwrap_or_default());
+fn version(info: &DatabaseInfo, format: i32) -> Judgement {
+    let server = format!("the server has version {:.20}", info.version.split(' ').next().unwrap_or_default());
     if format >= PROTOCOL_FORMAT {
         return fine(&server);
     }
@@ -204,8 +206,8 @@ fn version(facts: &Facts, format: i32) -> Judgement {
     )
 }
 
-fn rights(facts: &Facts, format: i32) -> Judgement {
-    let Some(roles) = &facts.roles_with_excess else {
+fn rights(info: &DatabaseInfo, format: i32) -> Judgement {
+    let Some(roles) = &info.roles_with_excess else {
         return fine("roles have only the rights that grant_to gives");
     };
     let remedy = if format >= FORMAT {
@@ -220,8 +222,8 @@ fn rights(facts: &Facts, format: i32) -> Judgement {
     )
 }
 
-fn writes(facts: &Facts, obstacles: &Obstacles) -> Option<Judgement> {
-    if facts.is_read_only {
+fn writes(info: &DatabaseInfo, obstacles: &Obstacles) -> Option<Judgement> {
+    if info.is_read_only {
         let remedy =
             "turn default_transaction_read_only off; hosted services turn it on when the disk is full";
         return Some((Severity::Danger, "the database is read-only".into(), remedy));

@@ -52,7 +52,7 @@ pub(crate) struct Connection {
     /// The process id of its session, if it is known to have one for itself; else 0.
     session: AtomicI32,
     /// Some poolers drop the answer to a statement that is sent before the last one is answered.
-    turn: Arc<tokio::sync::Mutex<()>>,
+    query_lock: Arc<tokio::sync::Mutex<()>>,
     tasks: Tasks,
 }
 
@@ -101,7 +101,13 @@ impl Connection {
         let (client, messages) = target.connect(host).await?;
         let state = Arc::new(State::default());
         tasks.spawn(read_messages(messages, state.clone(), receiver.clone()));
-        Ok(Self { client: Arc::new(client), state, session: AtomicI32::new(0), turn: Arc::default(), tasks })
+        Ok(Self {
+            client: Arc::new(client),
+            state,
+            session: AtomicI32::new(0),
+            query_lock: Arc::default(),
+            tasks,
+        })
     }
 
     /// Runs one statement in one round trip. Through a pooler it is an unnamed one.
@@ -110,7 +116,7 @@ impl Connection {
         let rows = if self.is_direct() {
             self.query_directly(sql, parameters).await.map_err(of_driver)?
         } else {
-            self.query_in_turn(sql, parameters).await?
+            self.query_with_lock(sql, parameters).await?
         };
         if self.state.cancelled_waits.load(Ordering::SeqCst) != cancelled_waits {
             return Err(retry::unconfirmed("the wait for the synchronous replica was cancelled"));
@@ -164,21 +170,21 @@ impl Connection {
         });
     }
 
-    async fn query_in_turn(&self, sql: &str, parameters: &Parameters<'_>) -> Result<Vec<Row>> {
-        let turn = self.turn.clone().lock_owned().await;
+    async fn query_with_lock(&self, sql: &str, parameters: &Parameters<'_>) -> Result<Vec<Row>> {
+        let query_lock = self.query_lock.clone().lock_owned().await;
         let encoded: Vec<_> = parameters.iter().map(Encoded::new).collect::<Result<_>>()?;
         let sql = sql.to_owned();
         let client = self.client.clone();
         let state = self.state.clone();
         let (sender, answer) = oneshot::channel();
-        // A task keeps the turn until the answer comes, also if the caller has gone.
+        // A task keeps the lock until the answer comes, also if the caller has gone.
         self.tasks.spawn(async move {
             let parameters: Vec<_> =
                 encoded.iter().map(|(value, of_type)| (value as _, of_type.clone())).collect();
             *state.sent.lock() = Some(time::awake());
             let rows = client.query_typed(&sql, &parameters).await;
             *state.sent.lock() = None;
-            drop(turn);
+            drop(query_lock);
             drop(sender.send(rows.map_err(of_driver)));
         });
         answer.await.unwrap_or_else(|_| Err(disconnected("connection closed")))
@@ -232,7 +238,7 @@ impl Connection {
     /// Says goodbye to the server, so that it logs no lost connection.
     pub(crate) async fn close(self) {
         // The goodbye would wait for the answer.
-        if self.turn.try_lock().is_err() {
+        if self.query_lock.try_lock().is_err() {
             self.cut();
         }
         drop(self.client);

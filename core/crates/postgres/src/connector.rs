@@ -90,7 +90,7 @@ impl Connector {
     pub(crate) async fn listening_link(&self) -> Result<Arc<Link>> {
         let link = self.link().await?;
         let last_refusal = *self.second_refused.lock();
-        if link.has_both_lanes()
+        if link.has_both_connections()
             || last_refusal.is_some_and(|at| time::awake() < at + SECOND_CONNECTION_PAUSE)
         {
             return Ok(link);

@@ -16,7 +16,7 @@ use tokio_postgres::Row;
 
 use crate::connection::{Connection, Parameters, Receiver, first_row, new_tasks};
 use crate::connector::{Connector, STABLE_LINK_AGE};
-use crate::link::{Lane, Link};
+use crate::link::{Link, Traffic};
 use crate::listener::{self, Listener};
 use crate::obstacles::Obstacles;
 use crate::schema;
@@ -108,7 +108,7 @@ impl Database {
         }
         let link = self.connector.listening_link().await?;
         let direct = self.listener.connection();
-        let listening = direct.as_deref().unwrap_or_else(|| link.connection(Lane::Turns));
+        let listening = direct.as_deref().unwrap_or_else(|| link.connection(Traffic::Commits));
         if interest == Interest::Results && listening.is_direct() {
             listening.await_results(&self.schema, &self.connector.receiver.bell);
         }
@@ -142,7 +142,7 @@ impl Database {
 
     /// The row of a question, in which the [words of the files](schema::expand) may stand.
     pub(crate) async fn ask(&self, question: &str) -> Result<Row> {
-        first_row(self.query(Lane::Queries, &schema::expand(question, &self.schema), &[]).await?)
+        first_row(self.query(Traffic::Queries, &schema::expand(question, &self.schema), &[]).await?)
     }
 
     /// Runs the schema's script, before the client is running.
@@ -151,20 +151,25 @@ impl Database {
         // The session must not wait for longer than its client.
         let script =
             format!("SET LOCAL lock_timeout = {}; {script}", self.timeout.as_millis().min(i32::MAX as u128));
-        self.supervised(&link, Lane::Turns, link.connection(Lane::Turns).run_script(&script)).await
+        self.supervised(&link, Traffic::Commits, link.connection(Traffic::Commits).run_script(&script)).await
     }
 
     /// Runs a statement, again while it meets a lock. It has to be one that does no harm if it is done twice.
-    pub(crate) async fn query(&self, lane: Lane, sql: &str, parameters: &Parameters<'_>) -> Result<Vec<Row>> {
+    pub(crate) async fn query(
+        &self,
+        traffic: Traffic,
+        sql: &str,
+        parameters: &Parameters<'_>,
+    ) -> Result<Vec<Row>> {
         let began = time::awake();
         self.listener.wanted.notify_one();
         loop {
             let link = self.connector.link().await?;
-            let connection = link.connection(lane);
+            let connection = link.connection(traffic);
             let mut is_sent_twice = false;
             let answer = tokio::select! {
                 biased;
-                answer = self.supervised(&link, lane, connection.query(sql, parameters)) => answer,
+                answer = self.supervised(&link, traffic, connection.query(sql, parameters)) => answer,
                 Some(rows) = self.bypass(connection, sql, parameters, &mut is_sent_twice) => Ok(rows),
             };
             match answer {
@@ -209,7 +214,7 @@ impl Database {
     async fn supervised<T>(
         &self,
         link: &Link,
-        lane: Lane,
+        traffic: Traffic,
         call: impl Future<Output = Result<T>>,
     ) -> Result<T> {
         let longer = self.longer_timeout.lock().filter(|(_, until)| time::awake() < *until);
@@ -217,7 +222,7 @@ impl Database {
         let hang = async {
             let deadline = time::awake() + timeout;
             sleep(DIAGNOSIS_DELAY).await;
-            let cause = Box::pin(self.diagnose(link, lane)).await;
+            let cause = Box::pin(self.diagnose(link, traffic)).await;
             time::sleep_awake(deadline).await;
             cause.or_else(|| self.health.cause()).unwrap_or_else(|| silence_of(link))
         };
@@ -244,10 +249,10 @@ impl Database {
     }
 
     /// Asks on another connection why a statement is slow, and reports a cause that it finds.
-    async fn diagnose(&self, link: &Link, slow: Lane) -> Option<Error> {
+    async fn diagnose(&self, link: &Link, slow: Traffic) -> Option<Error> {
         let _alone = self.diagnosing.try_lock().ok()?;
-        let other = if slow == Lane::Turns { Lane::Queries } else { Lane::Turns };
-        let obstacles = if link.has_both_lanes() {
+        let other = if slow == Traffic::Commits { Traffic::Queries } else { Traffic::Commits };
+        let obstacles = if link.has_both_connections() {
             self.obstacles(link.connection(other)).await
         } else {
             self.obstacles_by_new_connection(link).await

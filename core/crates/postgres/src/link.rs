@@ -13,15 +13,15 @@ use crate::target::{Host, Target};
 
 /// The connection that a statement takes, if there are two.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Lane {
+pub(crate) enum Traffic {
     /// For the applier's calls and for heartbeats.
-    Turns,
+    Commits,
     /// For queries, which may be long.
     Queries,
 }
 
 pub(crate) struct Link {
-    turns: Connection,
+    commits: Connection,
     queries: OnceLock<Connection>,
     /// Whether it still has to find out if it is direct. That takes a second connection.
     is_untested: AtomicBool,
@@ -102,9 +102,9 @@ impl Link {
         is_first: bool,
         listens: bool,
     ) -> Result<Self> {
-        let (turns, host) = find_primary(target, receiver, mark.is_none() && !is_first).await?;
+        let (commits, host) = find_primary(target, receiver, mark.is_none() && !is_first).await?;
         let link = Self {
-            turns,
+            commits,
             queries: OnceLock::new(),
             mark,
             is_untested: AtomicBool::new(mark.is_some()),
@@ -116,7 +116,7 @@ impl Link {
             receiver.bell.connected(false);
             // Before the second login, for which the server may have no room otherwise.
             if !is_first {
-                in_time(target, mark.end_abandoned(&link.turns)).await?;
+                in_time(target, mark.end_abandoned(&link.commits)).await?;
             }
         }
         if listens {
@@ -132,9 +132,9 @@ impl Link {
 
     async fn test_directness(&self, second: &Connection) -> Result<()> {
         if let Some(mark) = self.mark.filter(|_| self.is_untested.load(Ordering::Relaxed))
-            && sessions::gets_notifications(&self.turns, second).await?
+            && sessions::gets_notifications(&self.commits, second).await?
         {
-            mark.claim(&self.turns).await?;
+            mark.claim(&self.commits).await?;
         }
         self.is_untested.store(false, Ordering::Relaxed);
         Ok(())
@@ -147,7 +147,7 @@ impl Link {
             self.test_directness(&queries).await?;
             if let Some(mark) = self.mark.filter(|_| self.is_direct()) {
                 mark.claim(&queries).await?;
-                sessions::listen(&self.turns, &receiver.channel).await?;
+                sessions::listen(&self.commits, &receiver.channel).await?;
                 receiver.bell.connected(true);
             }
             self.queries.get_or_init(|| queries);
@@ -170,20 +170,20 @@ impl Link {
         }
     }
 
-    pub(crate) fn has_both_lanes(&self) -> bool {
+    pub(crate) fn has_both_connections(&self) -> bool {
         self.queries.get().is_some()
     }
 
-    pub(crate) fn connection(&self, lane: Lane) -> &Connection {
-        self.queries.get().filter(|_| lane == Lane::Queries).unwrap_or(&self.turns)
+    pub(crate) fn connection(&self, traffic: Traffic) -> &Connection {
+        self.queries.get().filter(|_| traffic == Traffic::Queries).unwrap_or(&self.commits)
     }
 
     fn connections(&self) -> impl Iterator<Item = &Connection> {
-        [&self.turns].into_iter().chain(self.queries.get())
+        [&self.commits].into_iter().chain(self.queries.get())
     }
 
     pub(crate) fn is_direct(&self) -> bool {
-        self.turns.is_direct()
+        self.commits.is_direct()
     }
 
     pub(crate) fn is_closed(&self) -> bool {
@@ -197,6 +197,6 @@ impl Link {
     }
 
     pub(crate) async fn close(self) {
-        join_all([self.turns].into_iter().chain(self.queries.into_inner()).map(Connection::close)).await;
+        join_all([self.commits].into_iter().chain(self.queries.into_inner()).map(Connection::close)).await;
     }
 }

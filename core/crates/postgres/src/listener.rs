@@ -12,7 +12,7 @@ use tokio::sync::Notify;
 
 use crate::connection::{Connection, Receiver};
 use crate::connector::{Connector, STABLE_LINK_AGE};
-use crate::link::{self, Lane};
+use crate::link::{self, Traffic};
 use crate::sessions;
 use crate::target::Target;
 
@@ -86,7 +86,7 @@ impl Listener {
 async fn open_tested(connector: &Connector, target: &Target, receiver: &Receiver) -> Result<Connection> {
     let link = connector.link().await?;
     let (connection, _) = link::find_primary(target, receiver, false).await?;
-    if !link::in_time(target, sessions::gets_notifications(&connection, link.connection(Lane::Queries)))
+    if !link::in_time(target, sessions::gets_notifications(&connection, link.connection(Traffic::Queries)))
         .await?
     {
         return Err(Error::unavailable("no notification arrives there: it is a pooler, or another database"));

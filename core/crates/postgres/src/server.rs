@@ -15,7 +15,7 @@ use ponos_store::notice::{self, Notice};
 
 use crate::calls::Calls;
 use crate::database::Database;
-use crate::link::Lane;
+use crate::link::Traffic;
 use crate::test_clock::TestClock;
 use crate::{migration, schema};
 
@@ -161,8 +161,10 @@ impl Postgres {
         let link = self.database.connector.open_link();
         let direct =
             self.database.listener.connection().filter(|_| time::awake() < *self.polled.lock() + MAX_PAUSE);
-        let connection =
-            direct.as_deref().or_else(|| Some(link.as_ref()?.connection(Lane::Turns))).ok_or_else(unknown)?;
+        let connection = direct
+            .as_deref()
+            .or_else(|| Some(link.as_ref()?.connection(Traffic::Commits)))
+            .ok_or_else(unknown)?;
         let obstacles = self.database.obstacles(connection).await?;
         if let Some(transaction) = obstacles.blocking_transaction() {
             return Ok(transaction);
@@ -196,7 +198,7 @@ impl Server for Postgres {
     }
 
     fn can_overlap(&self) -> bool {
-        self.database.connector.open_link().is_some_and(|link| link.has_both_lanes())
+        self.database.connector.open_link().is_some_and(|link| link.has_both_connections())
     }
 
     fn write_position(&self) -> Reply<'_, u64> {

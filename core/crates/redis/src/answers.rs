@@ -13,8 +13,8 @@ use ponos_model::error::{Error, ErrorCode, ErrorKind, Result};
 use ponos_model::format::Unreadable;
 use ponos_model::stream::directory::Directory;
 
+use super::backpressure;
 use super::resp::Value;
-use super::room;
 use crate::findings::WriteStop;
 
 /// Why a command has no answer.
@@ -213,7 +213,7 @@ impl Failure {
                 let message = format!("{server}: the connection was lost before the answer came");
                 Error::unavailable(message).with_maybe_applied(true)
             }
-            Self::Full => room::full(),
+            Self::Full => backpressure::full(),
             Self::Tls(cause) => untrusted(cause, server),
         }
     }

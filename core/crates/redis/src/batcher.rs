@@ -19,11 +19,11 @@ use ponos_net::lending::lone_calls::{MAX_ANSWER_WAIT, MAX_BLOCKING_ANSWER_WAIT};
 use tokio::sync::oneshot;
 
 use super::args::Args;
+use super::backpressure::{self, Permit};
 use super::caller_count::CallerCount;
 use super::connection::link::{Link, ScriptCall, closed_meanwhile};
 use super::connection::node::Role;
 use super::resp::Value;
-use super::room::{self, Place};
 use super::script::{self, Script};
 
 /// How many calls of one object are under way at once.
@@ -46,7 +46,7 @@ pub(super) trait BatchKind: Send + Sync + 'static {
     /// Which script does a batch.
     type ScriptKind: Copy + Send;
     /// What subscribers are notified of.
-    type News;
+    type Notification;
 
     /// About how many bytes a request takes.
     fn size(request: &Self::Request) -> usize;
@@ -88,13 +88,13 @@ pub(super) trait BatchKind: Send + Sync + 'static {
     fn acknowledged(&self, _request: &Self::Request, _verdict: &Self::Verdict) {}
 
     /// Notifies subscribers, before any caller gets its verdict.
-    fn tell(&self, news: Self::News);
+    fn tell(&self, notification: Self::Notification);
 }
 
 /// What a call has done.
 pub(super) struct Done<F: BatchKind + ?Sized> {
     /// For others, if anything changed.
-    pub(super) news: Option<F::News>,
+    pub(super) notification: Option<F::Notification>,
     /// One for each request.
     pub(super) verdicts: Vec<Result<F::Verdict>>,
 }
@@ -150,7 +150,7 @@ struct Waiting<F: BatchKind> {
     /// See [`Link::last_attempt`].
     last_attempt: Option<Instant>,
     #[expect(dead_code, reason = "held, not read")]
-    place: Place,
+    permit: Permit,
     answer: oneshot::Sender<Result<F::Verdict>>,
 }
 
@@ -173,14 +173,14 @@ impl<F: BatchKind> Batcher<F> {
     /// Sends a request with the next call.
     pub(super) async fn send(self: &Arc<Self>, request: F::Request) -> Result<F::Verdict> {
         self.link.connected().await?;
-        let place = room::or_full(self.link.servers.room.enter(F::size(&request)))?;
+        let permit = backpressure::or_full(self.link.servers.backpressure.enter(F::size(&request)))?;
         let (answer, verdict) = oneshot::channel();
         let leaving = Leaving(self);
         let (next, alone) = {
             let mut queue = self.queue.lock();
             queue.arrived += 1;
             let (number, last_attempt) = (queue.arrived, self.link.last_attempt());
-            queue.waiting.push_back(Waiting { request, number, last_attempt, place, answer });
+            queue.waiting.push_back(Waiting { request, number, last_attempt, permit, answer });
             queue.count.request();
             let next = queue.next_batch();
             (next, queue.count.is_alone())
@@ -204,20 +204,22 @@ impl<F: BatchKind> Batcher<F> {
 
     /// Makes the next call, on the thread of whoever found that there is one to make: the first of its callers, or
     /// the task that reads the answer to the call before.
-    fn call(self: &Arc<Self>, mut batch: Vec<Waiting<F>>, mut news_first: bool) {
+    fn call(self: &Arc<Self>, mut batch: Vec<Waiting<F>>, mut notifies_first: bool) {
         while !batch.is_empty() {
-            self.transmit(batch, true, std::mem::take(&mut news_first));
+            self.transmit(batch, true, std::mem::take(&mut notifies_first));
             let mut queue = self.queue.lock();
             queue.is_departing = false;
             batch = queue.next_batch();
         }
     }
 
-    fn transmit(self: &Arc<Self>, batch: Vec<Waiting<F>>, is_known: bool, news_first: bool) {
+    fn transmit(self: &Arc<Self>, batch: Vec<Waiting<F>>, is_known: bool, notifies_first: bool) {
         let ((form, args), batcher) = (self.kind.pack(&requests(&batch)), self.clone());
         let call = ScriptCall { script: F::script(form), is_known, keys: self.kind.keys(), args: &args };
-        self.link.send(call, news_first, move |answer| match answer {
-            Err(error) if is_known && script::unknown(&error) => batcher.transmit(batch, false, news_first),
+        self.link.send(call, notifies_first, move |answer| match answer {
+            Err(error) if is_known && script::unknown(&error) => {
+                batcher.transmit(batch, false, notifies_first)
+            }
             Err(error) if batcher.link.repeats(&error) => batcher.put_back(batch, &error),
             answer => {
                 let unexpected_reply =
@@ -234,8 +236,8 @@ impl<F: BatchKind> Batcher<F> {
         let (mut queue, now) = (self.queue.lock(), Some(time::now()));
         queue.flying -= 1;
         for waiting in batch.into_iter().rev() {
-            let place = queue.waiting.partition_point(|other| other.number < waiting.number);
-            queue.waiting.insert(place, waiting);
+            let permit = queue.waiting.partition_point(|other| other.number < waiting.number);
+            queue.waiting.insert(permit, waiting);
         }
         let late = queue.waiting.partition_point(|waiting| waiting.last_attempt <= now);
         let late: Vec<_> = queue.waiting.drain(..late).collect();
@@ -271,8 +273,8 @@ impl<F: BatchKind> Batcher<F> {
         };
         self.call(next, false);
         let verdicts = match done {
-            Ok(Done { news, verdicts }) => {
-                news.into_iter().for_each(|news| self.kind.tell(news));
+            Ok(Done { notification, verdicts }) => {
+                notification.into_iter().for_each(|notification| self.kind.tell(notification));
                 verdicts
             }
             Err(error) => batch.iter().map(|_| Err(error.again())).collect(),

@@ -36,12 +36,12 @@ impl Redis {
         let name = object.name().to_owned();
         let (script, keys, mut args, receipt) = if object.kind() == Kind::Map {
             let id = MapId { scope, name, codec: String::new() };
-            let keys = self.place.map(&id);
+            let keys = self.namespace.map(&id);
             let args = writes::head(&keys, "", DEFAULT_LOG_LEN, 0, Position::default(), link.now());
             (&MAINTAIN_MAP, keys.names.to_vec(), args, self.map_receipt(&id))
         } else {
             let id = StreamId { scope, name, codec: String::new() };
-            let keys = self.place.stream(&id);
+            let keys = self.namespace.stream(&id);
             let args = publishes::head(&keys, &KEEP_ALL, link.now(), EventId::default());
             (&MAINTAIN_STREAM, keys.all(), args, self.stream_receipt(&id))
         };
@@ -61,8 +61,8 @@ impl Redis {
         let scope = object.scope().to_owned();
         let name = object.name().to_owned();
         let key = match object.kind() {
-            Kind::Map => self.place.map(&MapId { scope, name, codec: String::new() }).hash().clone(),
-            _ => self.place.stream(&StreamId { scope, name, codec: String::new() }).info().clone(),
+            Kind::Map => self.namespace.map(&MapId { scope, name, codec: String::new() }).hash().clone(),
+            _ => self.namespace.stream(&StreamId { scope, name, codec: String::new() }).info().clone(),
         };
         // In this order, because the first write moves a declaration into the head.
         let declaration = link.read(redis::Cmd::hget([&key, DECLARATION_SUFFIX].concat(), "")).await?;
@@ -76,14 +76,14 @@ impl Redis {
     }
 
     fn alarms_link(&self) -> Arc<Link> {
-        Link::new(self.servers(), self.place.spare_key_of_alarms().into())
+        Link::new(self.servers(), self.namespace.spare_key_of_alarms().into())
     }
 
     pub(super) async fn first_alarm(&self) -> Result<Option<u64>> {
         if self.servers().is_read_only() {
             return Ok(None);
         }
-        let first = self.alarms_link().read(redis::Cmd::zrange(self.place.alarms(), 0, 0)).await?;
+        let first = self.alarms_link().read(redis::Cmd::zrange(self.namespace.alarms(), 0, 0)).await?;
         Ok(words(first).first().and_then(|alarm| records::u64_at(alarm, 0)))
     }
 
@@ -91,7 +91,7 @@ impl Redis {
         let mut args = Args::default();
         args.push_number(remove.len());
         remove.iter().chain(&add).for_each(|alarm| args.push(alarm.encode()));
-        self.alarms_link().run(&EDIT_ALARMS, &[self.place.alarms()], &args).await.map(drop)
+        self.alarms_link().run(&EDIT_ALARMS, &[self.namespace.alarms()], &args).await.map(drop)
     }
 
     pub(super) async fn take_due_alarms(&self, retry_at: u64) -> Result<Vec<Alarm>> {
@@ -99,7 +99,7 @@ impl Redis {
         let mut args = Args::default();
         args.push_number(link.now());
         args.push_number(retry_at);
-        let due = link.run(&TAKE_ALARMS, &[self.place.alarms()], &args).await?;
+        let due = link.run(&TAKE_ALARMS, &[self.namespace.alarms()], &args).await?;
         Ok(words(due).iter().filter_map(|alarm| Alarm::decode(alarm)).collect())
     }
 }

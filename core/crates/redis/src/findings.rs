@@ -40,7 +40,7 @@ impl WriteStop {
 }
 
 /// What a primary says of itself.
-pub(super) struct Facts {
+pub(super) struct ServerInfo {
     pub(super) server: String,
     pub(super) version: String,
     pub(super) durability: Durability,
@@ -55,7 +55,7 @@ fn untold(remedy: &'static str) -> Judgement {
     (Severity::Unknown, "the server does not tell this user".into(), remedy)
 }
 
-impl Facts {
+impl ServerInfo {
     pub(super) fn findings(&self) -> impl Iterator<Item = Finding> {
         let judgements = [
             ("version", self.version()),

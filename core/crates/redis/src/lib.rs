@@ -11,6 +11,7 @@
 
 mod answers;
 mod args;
+mod backpressure;
 mod batcher;
 mod caller_count;
 mod codec;
@@ -25,7 +26,6 @@ mod pages;
 mod paging;
 mod pool;
 mod resp;
-mod room;
 mod script;
 mod step;
 mod stream;
@@ -41,11 +41,11 @@ use ponos_base::time;
 use ponos_base::url::{Deployment, EngineUrl, OpenOptions, Settings};
 use ponos_engine::export;
 use ponos_engine::export::scopes::{Scopes, Source, Target};
-use ponos_engine::pool::{PoolEngine, PoolId, PoolSink};
+use ponos_engine::pool::{PoolEngine, PoolId, PoolListener};
 use ponos_engine::reply::{Address, Mailbox};
 use ponos_engine::step::{Outcome, Step};
-use ponos_engine::stream::{StreamEngine, StreamId, StreamSink};
-use ponos_engine::{Alarm, Engine, MapEngine, MapId, Reply, Sink};
+use ponos_engine::stream::{StreamEngine, StreamId, StreamListener};
+use ponos_engine::{Alarm, Engine, MapEngine, MapId, MapListener, Reply};
 use ponos_engine::{
     ClientStatus, Durability, Finding, ImportOptions, Listing, ObjectInfo, ObjectKind, Transfer, paged,
 };
@@ -70,7 +70,7 @@ use connection::subscriptions::Subscription;
 use losses::{Keys, Ledger, Receipt};
 use map::RedisMap;
 use map::writes::Writes;
-use names::Place;
+use names::Namespace;
 use pool::RedisPool;
 use stream::heartbeat::Heartbeat;
 use stream::{RedisGroup, RedisStream};
@@ -81,7 +81,7 @@ const LOG_TARGET: &str = "ponos::engine::redis";
 /// The Redis engine.
 pub struct Redis {
     opened: Opened,
-    place: Place,
+    namespace: Namespace,
     log_len: u64,
     max_value: usize,
     /// One for each slot that has had a stream.
@@ -104,7 +104,7 @@ type Groups = Arc<Mutex<HashMap<ConsumerId, Weak<RedisGroup>>>>;
 
 impl std::fmt::Debug for Redis {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "Redis({:?})", self.place)
+        write!(out, "Redis({:?})", self.namespace)
     }
 }
 
@@ -133,12 +133,12 @@ impl Redis {
         let tcp = Tcp { tls_name: deployment.tls_name.clone(), verifies: !deployment.skips_verify };
         let opened = open::open(url, deployment, settings, dial.unwrap_or_else(|| Arc::new(tcp))).await;
         let opened = opened.map_err(|error| error.with_maybe_applied(false))?;
-        let place = Place { prefix: url.prefix.clone(), database: url.database };
+        let namespace = Namespace { prefix: url.prefix.clone(), database: url.database };
         let (heartbeats, groups, replies) = Default::default();
         Ok(Self {
             ledger: Ledger::start(&opened.0),
             opened,
-            place,
+            namespace,
             log_len: settings.log_len,
             max_value: settings.max_value,
             heartbeats,
@@ -159,22 +159,22 @@ impl Redis {
     }
 
     fn link(&self, scope: &str) -> Arc<Link> {
-        Link::new(self.servers(), self.place.spare_key(scope).into())
+        Link::new(self.servers(), self.namespace.spare_key(scope).into())
     }
 
     fn map_receipt(&self, id: &MapId) -> Arc<Receipt> {
         let object = ObjectInfo::new(&id.scope, &id.name, ObjectKind::Map);
-        self.ledger.receipt(object, || (self.link(&id.scope), Keys::Map(self.place.map(id))))
+        self.ledger.receipt(object, || (self.link(&id.scope), Keys::Map(self.namespace.map(id))))
     }
 
     fn stream_receipt(&self, id: &StreamId) -> Arc<Receipt> {
         let object = ObjectInfo::new(&id.scope, &id.name, ObjectKind::Stream);
-        self.ledger.receipt(object, || (self.link(&id.scope), Keys::Stream(self.place.stream(id).into())))
+        self.ledger.receipt(object, || (self.link(&id.scope), Keys::Stream(self.namespace.stream(id).into())))
     }
 
     fn pool_receipt(&self, id: &PoolId) -> Arc<Receipt> {
         let object = ObjectInfo::new(&id.scope, &id.name, ObjectKind::Pool);
-        let records = || self.place.pool(id).table(Table::Records).clone();
+        let records = || self.namespace.pool(id).table(Table::Records).clone();
         self.ledger.receipt(object, || (self.link(&id.scope), Keys::Pool(records())))
     }
 
@@ -183,7 +183,7 @@ impl Redis {
         let link = self.link(scope);
         let new = || {
             let channel =
-                self.place.replies(self.servers().is_sharded().then_some(scope), time::random_u64());
+                self.namespace.replies(self.servers().is_sharded().then_some(scope), time::random_u64());
             let mailbox = Arc::<Mailbox>::default();
             let subscription = link.subscription(channel.as_bytes(), Subscriber::Replies(mailbox.clone()));
             Arc::new(Replies { mailbox, channel, subscription })
@@ -192,28 +192,28 @@ impl Redis {
     }
 
     #[boxed]
-    async fn attach(&self, id: MapId, sink: Weak<dyn Sink>) -> Result<Arc<dyn MapEngine>> {
-        let (link, keys) = (self.link(&id.scope), self.place.map(&id));
+    async fn attach(&self, id: MapId, listener: Weak<dyn MapListener>) -> Result<Arc<dyn MapEngine>> {
+        let (link, keys) = (self.link(&id.scope), self.namespace.map(&id));
         let (rights, subscribed) = tokio::join!(
             probe::map(&link, &keys),
-            link.subscribe(&keys.channel, Subscriber::Map(sink.clone())),
+            link.subscribe(&keys.channel, Subscriber::Map(listener.clone())),
         );
         rights?; // it names what lacks, also for the subscription
         // A single write, without a replica, does not depend on the channel.
-        let subscription = (sink.strong_count() > 0).then_some(subscribed).transpose()?;
-        Ok(self.new_map(&id, sink, subscription))
+        let subscription = (listener.strong_count() > 0).then_some(subscribed).transpose()?;
+        Ok(self.new_map(&id, listener, subscription))
     }
 
     fn new_map(
         &self,
         id: &MapId,
-        sink: Weak<dyn Sink>,
+        listener: Weak<dyn MapListener>,
         subscription: Option<Subscription>,
     ) -> Arc<dyn MapEngine> {
-        let (link, keys) = (self.link(&id.scope), self.place.map(id));
+        let (link, keys) = (self.link(&id.scope), self.namespace.map(id));
         let writes = Writes::new(
             link.clone(),
-            sink,
+            listener,
             keys,
             self.map_receipt(id),
             &id.codec,
@@ -225,20 +225,24 @@ impl Redis {
     }
 
     fn scope_keys(&self, scope: &str) -> ScopeKeys {
-        let prefix = format!("{}{{{scope}}}:", self.place.prefix);
+        let prefix = format!("{}{{{scope}}}:", self.namespace.prefix);
         ScopeKeys { link: self.link(scope).pinned(), scope: scope.to_owned(), prefix }
     }
 
-    async fn attach_stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Result<Arc<dyn StreamEngine>> {
-        probe::stream(&self.link(&id.scope), &self.place.stream(&id)).await?;
-        Ok(Arc::new(self.new_stream(&id, sink)))
+    async fn attach_stream(
+        &self,
+        id: StreamId,
+        listener: Weak<dyn StreamListener>,
+    ) -> Result<Arc<dyn StreamEngine>> {
+        probe::stream(&self.link(&id.scope), &self.namespace.stream(&id)).await?;
+        Ok(Arc::new(self.new_stream(&id, listener)))
     }
 
-    fn new_stream(&self, id: &StreamId, sink: Weak<dyn StreamSink>) -> RedisStream {
-        let (link, keys) = (self.link(&id.scope), self.place.stream(id));
+    fn new_stream(&self, id: &StreamId, listener: Weak<dyn StreamListener>) -> RedisStream {
+        let (link, keys) = (self.link(&id.scope), self.namespace.stream(id));
         let heartbeat =
             self.heartbeats.lock().entry(link.slot).or_insert_with(|| Heartbeat::begin(&link)).clone();
-        RedisStream::new(link, heartbeat, keys, self.stream_receipt(id), sink, self.groups.clone())
+        RedisStream::new(link, heartbeat, keys, self.stream_receipt(id), listener, self.groups.clone())
     }
 }
 
@@ -261,30 +265,31 @@ impl Engine for Redis {
         self.servers().clock.lead()
     }
 
-    fn map(&self, id: MapId, sink: Weak<dyn Sink>) -> Reply<'_, Arc<dyn MapEngine>> {
-        self.attach(id, sink)
+    fn map(&self, id: MapId, listener: Weak<dyn MapListener>) -> Reply<'_, Arc<dyn MapEngine>> {
+        self.attach(id, listener)
     }
 
-    fn stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Reply<'_, Arc<dyn StreamEngine>> {
-        Box::pin(self.attach_stream(id, sink))
+    fn stream(&self, id: StreamId, listener: Weak<dyn StreamListener>) -> Reply<'_, Arc<dyn StreamEngine>> {
+        Box::pin(self.attach_stream(id, listener))
     }
 
-    fn pool(&self, id: PoolId, sink: Weak<dyn PoolSink>) -> Reply<'_, Arc<dyn PoolEngine>> {
+    fn pool(&self, id: PoolId, listener: Weak<dyn PoolListener>) -> Reply<'_, Arc<dyn PoolEngine>> {
         Box::pin(async move {
-            probe::pool(&self.link(&id.scope), &self.place.pool(&id)).await?;
-            self.unchecked_pool(id, sink).await
+            probe::pool(&self.link(&id.scope), &self.namespace.pool(&id)).await?;
+            self.unchecked_pool(id, listener).await
         })
     }
 
-    fn inspect_pool(&self, id: PoolId, sink: Weak<dyn PoolSink>) -> Reply<'_, Arc<dyn PoolEngine>> {
+    fn inspect_pool(&self, id: PoolId, listener: Weak<dyn PoolListener>) -> Reply<'_, Arc<dyn PoolEngine>> {
         Box::pin(async move {
-            pool::refuse_format_2(&self.link(&id.scope), &self.place.pool(&id)).await?;
-            self.unchecked_pool(id, sink).await
+            pool::refuse_format_2(&self.link(&id.scope), &self.namespace.pool(&id)).await?;
+            self.unchecked_pool(id, listener).await
         })
     }
 
-    fn unchecked_pool(&self, id: PoolId, sink: Weak<dyn PoolSink>) -> Reply<'_, Arc<dyn PoolEngine>> {
-        let pool = RedisPool::new(self.link(&id.scope), self.place.pool(&id), self.pool_receipt(&id), sink);
+    fn unchecked_pool(&self, id: PoolId, listener: Weak<dyn PoolListener>) -> Reply<'_, Arc<dyn PoolEngine>> {
+        let pool =
+            RedisPool::new(self.link(&id.scope), self.namespace.pool(&id), self.pool_receipt(&id), listener);
         Box::pin(std::future::ready(Ok(Arc::new(pool) as Arc<dyn PoolEngine>)))
     }
 
@@ -331,7 +336,7 @@ impl Engine for Redis {
     fn reply(&self, address: String, reply: Bytes) -> Reply<'_, bool> {
         Box::pin(async move {
             let Some((mailbox, number)) =
-                Address::parse(&address).filter(|(name, _)| name.starts_with(&self.place.prefix))
+                Address::parse(&address).filter(|(name, _)| name.starts_with(&self.namespace.prefix))
             else {
                 return Err(Error::invalid(format!(
                     "{} is no address of a client with this prefix",
@@ -357,8 +362,8 @@ impl Engine for Redis {
 
     fn objects(&self) -> Reply<'_, Listing> {
         Box::pin(async {
-            let prefix = format!("{}{{", self.place.prefix);
-            let found = paged::whole(|| self.servers().scan(&prefix)).await?;
+            let prefix = format!("{}{{", self.namespace.prefix);
+            let found = paged::consistent(|| self.servers().scan(&prefix)).await?;
             let heads = found
                 .keys
                 .iter()
@@ -371,12 +376,18 @@ impl Engine for Redis {
         })
     }
 
-    fn inspect_map(&self, id: MapId, sink: Weak<dyn Sink>) -> Reply<'_, Arc<dyn MapEngine>> {
-        Box::pin(async move { Ok(self.new_map(&id, sink, None)) })
+    fn inspect_map(&self, id: MapId, listener: Weak<dyn MapListener>) -> Reply<'_, Arc<dyn MapEngine>> {
+        Box::pin(async move { Ok(self.new_map(&id, listener, None)) })
     }
 
-    fn inspect_stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Reply<'_, Arc<dyn StreamEngine>> {
-        Box::pin(async move { Ok(Arc::new(self.new_stream(&id, sink).inspected()) as Arc<dyn StreamEngine>) })
+    fn inspect_stream(
+        &self,
+        id: StreamId,
+        listener: Weak<dyn StreamListener>,
+    ) -> Reply<'_, Arc<dyn StreamEngine>> {
+        Box::pin(
+            async move { Ok(Arc::new(self.new_stream(&id, listener).inspected()) as Arc<dyn StreamEngine>) },
+        )
     }
 
     fn export<'a>(&'a self, scope: &'a str, file: &'a mut (dyn io::Write + Send)) -> Reply<'a, Transfer> {

@@ -12,7 +12,7 @@ use ponos_pool_model::pool::store::Table;
 
 /// Where this client's keys are.
 #[derive(Clone, Debug)]
-pub(super) struct Place {
+pub(super) struct Namespace {
     /// With what every key and channel begins.
     pub(super) prefix: String,
     pub(super) database: i64,
@@ -77,7 +77,7 @@ impl PoolKeys {
     }
 }
 
-impl Place {
+impl Namespace {
     pub(super) fn pool(&self, id: &PoolId) -> PoolKeys {
         let prefix = format!("{}{{{}}}:w:{}:", self.prefix, id.scope, id.name);
         let key = |part: &str| format!("{prefix}{part}").into_bytes();
@@ -247,11 +247,15 @@ mod tests {
         };
         for (scope, name) in TRICKY.iter().flat_map(|scope| TRICKY.map(|name| (*scope, name))) {
             for database in [0, 1] {
-                let place = Place { prefix: "ponos:".to_owned(), database };
+                let namespace = Namespace { prefix: "ponos:".to_owned(), database };
                 let (scope, codec) = (scope.to_owned(), String::new());
-                let map =
-                    place.map(&MapId { scope: scope.clone(), name: name.to_owned(), codec: codec.clone() });
-                let stream = place.stream(&StreamId { scope: scope.clone(), name: name.to_owned(), codec });
+                let map = namespace.map(&MapId {
+                    scope: scope.clone(),
+                    name: name.to_owned(),
+                    codec: codec.clone(),
+                });
+                let stream =
+                    namespace.stream(&StreamId { scope: scope.clone(), name: name.to_owned(), codec });
                 own(vec![map.channel, stream.channel.clone()], format!("{scope}/{name} of {database}"));
                 if database == 0 {
                     own(map.names.to_vec(), format!("map {scope}/{name}"));

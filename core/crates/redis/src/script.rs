@@ -54,7 +54,7 @@ pub(super) const MOST_WORDS: usize = 3_990;
 #[derive(Clone, Copy)]
 enum When {
     /// It refuses to run it.
-    Roomy,
+    HasMemory,
     /// It runs it all the same: most of all what makes room again.
     Always,
 }
@@ -80,11 +80,11 @@ scripts! {
     /// Shuts out the late writes of the caller.
     RAISE_FENCE = Always Durable, "raise_fence.lua";
     /// Applies writes.
-    WRITE = Roomy Durable, "map.write.lua";
+    WRITE = HasMemory Durable, "map.write.lua";
     /// Applies writes that only take something away.
     FREE = Always Durable, "map.write.lua";
     /// Sets keys, whatever they hold.
-    SET = Roomy Durable, "map.set.lua";
+    SET = HasMemory Durable, "map.set.lua";
     /// Reads any number of fields.
     FIELDS = Always None, "map.fields.lua";
     /// Gives a map that has lost changes a new generation.
@@ -92,9 +92,9 @@ scripts! {
     /// Removes a map.
     DESTROY = Always Durable, "map.destroy.lua";
     /// Appends events.
-    APPEND = Roomy Durable, "stream.append.lua";
+    APPEND = HasMemory Durable, "stream.append.lua";
     /// Publishes what has conditions, ids or delays.
-    PUBLISH = Roomy Durable, "stream.commit_publish.lua";
+    PUBLISH = HasMemory Durable, "stream.commit_publish.lua";
     /// Appends delayed events.
     RELEASE = Always Volatile, "stream.release.lua";
     /// Looks where streams are.
@@ -118,7 +118,7 @@ scripts! {
     /// Says what the log of a stream holds.
     MEASURE = Always None, "stream.measure.lua";
     /// Does one step of the migration of a stream from format 1.
-    MIGRATE = Roomy Durable, "stream.migrate.lua";
+    MIGRATE = HasMemory Durable, "stream.migrate.lua";
     /// Becomes a member of a group.
     JOIN = Always Durable, "stream.group.join.lua";
     /// Undoes that.
@@ -126,7 +126,7 @@ scripts! {
     /// Changes parts of a group.
     GROUP = Always Durable, "stream.group.commit.lua";
     /// Applies commands to a pool, of which some add data.
-    GROW_POOL = Roomy Durable, "pool.apply.lua";
+    GROW_POOL = HasMemory Durable, "pool.apply.lua";
     /// Applies other commands to a pool.
     APPLY_POOL = Always Durable, "pool.apply.lua";
     /// Renews the lease of a worker.
@@ -148,11 +148,11 @@ scripts! {
     /// Takes alarms that are due.
     TAKE_ALARMS = Always Volatile, "take_alarms.lua";
     /// Stores a page of an import.
-    STAGE_IMPORT = Roomy Durable, "stage_import.lua";
+    STAGE_IMPORT = HasMemory Durable, "stage_import.lua";
     /// Makes an import visible.
     COMMIT_IMPORT = Always Durable, "commit_import.lua";
     /// Does several things to objects of a scope: each part is a function with keys and arguments of its own.
-    STEP = Roomy Durable, "step.lua";
+    STEP = HasMemory Durable, "step.lua";
 }
 
 impl Script {
@@ -160,7 +160,7 @@ impl Script {
         let flags = match when {
             // Such a script also runs while the server refuses writes.
             _ if effect == Effect::None => " flags=no-writes",
-            When::Roomy => "",
+            When::HasMemory => "",
             When::Always => " flags=allow-oom",
         };
         // The flags replace a comment, so the server counts lines as the file does.

@@ -4,7 +4,7 @@ use ponos_engine::pool::PoolId;
 use ponos_engine::step::{Outcome, Step};
 use ponos_model::error::Result;
 use ponos_model::format::{self, Unreadable};
-use ponos_model::stream::group::{Answer, Place};
+use ponos_model::stream::group::{Answer, EventRef};
 use ponos_model::stream::log::{Refusal, Verdict};
 use ponos_model::stream::record::EventId;
 use ponos_pool_model::pool::history::{History, Mark};
@@ -45,8 +45,8 @@ impl Redis {
             // A stream of dead letters is written without being opened, so it may not be migrated yet.
             Err(error) if format::is_outdated(&error) => {
                 for (id, ..) in &step.publishes {
-                    match migration::complete(&self.link(&step.scope), &self.place.stream(id)).await {
-                        // The sink keeps the event, and tries again.
+                    match migration::complete(&self.link(&step.scope), &self.namespace.stream(id)).await {
+                        // The listener keeps the event, and tries again.
                         Err(refused) if Unreadable::of(&refused) == Some(Unreadable::InUse) => {
                             return Err(error);
                         }
@@ -72,7 +72,7 @@ impl Redis {
         }
     }
 
-    async fn settle(&self, step: &Step, group: &RedisGroup, event: Place) -> Result<Outcome> {
+    async fn settle(&self, step: &Step, group: &RedisGroup, event: EventRef) -> Result<Outcome> {
         let send = |args| async move {
             let mut parts = Parts::default();
             parts.add("ack", &group.keys.names, &args);
@@ -87,14 +87,14 @@ impl Redis {
 
     fn add_objects(&self, step: &Step, parts: &mut Parts) {
         for (id, request, keep) in &step.publishes {
-            let keys = self.place.stream(id);
+            let keys = self.namespace.stream(id);
             let mut args = publishes::head(&keys, keep, self.servers().clock.now(), EventId::default());
             args.push_number(1);
             publishes::pack_request(request, &mut args);
             parts.add("stream", &keys.all(), &args);
         }
         for (id, request) in &step.maps {
-            let keys = self.place.map(id);
+            let keys = self.namespace.map(id);
             let args = writes::one(
                 &keys,
                 &id.codec,
@@ -106,7 +106,7 @@ impl Redis {
             parts.add("map", &keys.names, &args);
         }
         if let Some((name, command)) = &step.pool {
-            let keys = self.place.pool(&PoolId { scope: step.scope.clone(), name: name.clone() });
+            let keys = self.namespace.pool(&PoolId { scope: step.scope.clone(), name: name.clone() });
             parts.add(
                 "pool",
                 &keys.names,

@@ -19,7 +19,7 @@ pub struct Update {
     /// The version after it.
     pub version: u64,
     /// Whether the entries are the whole map. Otherwise they are the last changes, one for each version.
-    pub is_whole: bool,
+    pub is_complete: bool,
     /// The entries.
     pub entries: Vec<Entry>,
 }
@@ -95,16 +95,16 @@ impl Bulletin {
             Some(known) => self.log.range(known..).cloned().collect(),
             None => self.entries.iter().map(|(name, value)| (name.clone(), Some(value.clone()))).collect(),
         };
-        Update { version: self.version, is_whole: known.is_none(), entries }
+        Update { version: self.version, is_complete: known.is_none(), entries }
     }
 
     /// Updates a replica, and returns the changes. An update that is old, or that leaves out a change, does nothing.
-    pub fn take(&mut self, Update { version, is_whole, mut entries }: Update) -> Vec<Entry> {
+    pub fn take(&mut self, Update { version, is_complete, mut entries }: Update) -> Vec<Entry> {
         let lacking = version.saturating_sub(self.version);
-        if lacking == 0 || (!is_whole && lacking > entries.len() as u64) {
+        if lacking == 0 || (!is_complete && lacking > entries.len() as u64) {
             return Vec::new();
         }
-        if is_whole {
+        if is_complete {
             let gone = self.entries.keys().map(|name| (name.clone(), None));
             entries = gone.chain(entries).collect::<BTreeMap<_, _>>().into_iter().collect();
         } else {

@@ -55,7 +55,7 @@ pub mod sync;
 /// The number of a partition: an equal part of the hash space, which has the same owners as a whole.
 pub type PartitionId = u16;
 
-/// Names one life of a peer: as long as it keeps its memory. A later life of the same peer has a higher one.
+/// Names one incarnation of a peer: as long as it keeps its memory. A later incarnation of the same peer has a higher one.
 pub type PeerId = u64;
 
 /// After how many milliseconds a peer that has not answered is asked again.

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::PeerId;
 use super::message::{Body, Round};
-use crate::data::page::{Page, Place, Wanted};
+use crate::data::page::{KeyPosition, Page, Wanted};
 use crate::data::record::Record;
 use crate::data::stamp::Stamp;
 use crate::membership::layout::Sizes;
@@ -85,15 +85,15 @@ impl Listing {
     fn merge(&mut self, now: Stamp) -> Page {
         let answers = std::mem::take(&mut self.answers);
         let next = answers.values().filter_map(|page| page.next.clone()).min();
-        let mut newest = BTreeMap::<Place, Record>::new();
+        let mut newest = BTreeMap::<KeyPosition, Record>::new();
         for (key, record) in answers.into_values().flat_map(|page| page.records) {
-            let place = (self.sizes.partition(&key), key);
-            let known = newest.get(&place);
+            let position = (self.sizes.partition(&key), key);
+            let known = newest.get(&position);
             let merged = known.and_then(|known| known.merged(&record));
             let is_newer = merged.is_some() || known.is_none_or(|known| known.version < record.version);
             let record = merged.unwrap_or(record);
-            if is_newer && next.as_ref().is_none_or(|next| place <= *next) {
-                newest.insert(place, record);
+            if is_newer && next.as_ref().is_none_or(|next| position <= *next) {
+                newest.insert(position, record);
             }
         }
         let live = newest.into_iter().filter(|(_, record)| record.gone_since(now).is_none());

@@ -3,7 +3,7 @@
 use super::*;
 use crate::data::record::Key;
 use crate::data::stamp::Version;
-use crate::data::stored::Held;
+use crate::data::stored::StoredRecord;
 use crate::membership::layout::{Member, Sizes};
 use crate::membership::placement::Seat;
 
@@ -27,8 +27,9 @@ fn listing(most: usize) -> Listing {
 }
 
 fn page(listing: &Listing, records: &[(Key, Record)]) -> Page {
-    let held: Vec<_> = records.iter().map(|(key, record)| Held::new(key, record.clone(), 0)).collect();
-    listing.wanted.find([(0, held.iter())].into_iter())
+    let stored: Vec<_> =
+        records.iter().map(|(key, record)| StoredRecord::new(key, record.clone(), 0)).collect();
+    listing.wanted.find([(0, stored.iter())].into_iter())
 }
 
 const ROUND: Round = Round { request: 7, round: 1 };

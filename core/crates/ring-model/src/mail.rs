@@ -49,7 +49,7 @@ pub const fn weight(payload: &Bytes) -> usize {
 }
 
 impl Packet {
-    /// Takes over the messages of the next packet, if they follow and there is room.
+    /// Takes over the messages of the next packet, if they follow and there is capacity.
     pub fn absorb(&mut self, next: &mut Self) -> bool {
         let follows = self.epoch == next.epoch && self.first + self.payloads.len() as u64 == next.first;
         // An empty packet is answered at once, and any other a moment later.
@@ -117,7 +117,7 @@ impl Outbox {
 
     /// Whether a sender need not wait. Nobody waits for a receiver that has stalled.
     #[must_use]
-    pub const fn has_room(&self, now: u64) -> bool {
+    pub const fn has_capacity(&self, now: u64) -> bool {
         self.bytes < WINDOW || now >= self.progressed + STALLED
     }
 
@@ -254,7 +254,7 @@ mod tests {
     fn a_stalled_receiver_holds_nobody_up_and_learns_how_much_it_has_lost() {
         let (mut outbox, large) = (Outbox::new("c".into(), 1), Bytes::from(vec![0; BACKLOG / 4]));
         let last = (0..10).fold(Packet::default(), |_, _| outbox.push(large.clone(), 0));
-        assert_eq!([outbox.has_room(STALLED - 1), outbox.has_room(STALLED)], [false, true]);
+        assert_eq!([outbox.has_capacity(STALLED - 1), outbox.has_capacity(STALLED)], [false, true]);
         let (ack, delivery) = Position::default().take(last, STALLED).unwrap();
         assert_eq!((delivery.lost, outbox.ack(&ack, STALLED).len()), (Some(6), 4));
     }

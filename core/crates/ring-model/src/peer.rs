@@ -61,7 +61,7 @@ use crate::liveness::{BEAT, Company};
 use crate::membership::layout::{Member, Sizes, Tiers};
 use crate::membership::view::{View, ViewId};
 use crate::membership::vote::{Proposal, Voter};
-use crate::promises::Turns;
+use crate::promises::Promises;
 use ponos_model::limits::{RING_CALL, RING_PARTITIONS};
 
 /// How often a peer needs a tick, in milliseconds.
@@ -156,7 +156,7 @@ pub enum Input {
     Announce(Entry),
     /// The program says that these members are gone for good, with all that they had.
     Lost(BTreeSet<PeerId>),
-    /// Discovery has news.
+    /// Discovery has updates.
     Report(Report),
     /// The program wants to leave the ring: all that the peer has goes to others first.
     Leave,
@@ -194,7 +194,7 @@ pub enum Output {
     FlushSoon,
     /// Tell the program this of a peer.
     Notice(PeerId, Notice),
-    /// Wake the callers that wait for [room](Peer::has_room), or for [announcements](Peer::is_announced).
+    /// Wake the callers that wait for [capacity](Peer::has_capacity), or for [announcements](Peer::is_announced).
     Progress,
     /// Tell the program that these partitions may lack acknowledged writes. It comes before any answer that could show that.
     Lost(Vec<PartitionId>),
@@ -202,9 +202,9 @@ pub enum Output {
     ChangedRings(usize),
     /// The peer has left: nothing depends on it any more.
     Left,
-    /// This life of the peer is over: there is a later one.
+    /// This incarnation of the peer is over: there is a later one.
     Over,
-    /// This life of the peer is over: its clock was far ahead, and the ring has gone on without it. Begin another one.
+    /// This incarnation of the peer is over: its clock was far ahead, and the ring has gone on without it. Begin another one.
     ClockWasAhead,
 }
 
@@ -243,7 +243,7 @@ pub struct Peer {
     mixes: Option<u64>,
     /// What it has said last, and whether others have said something new since it thought about the next view.
     said: Option<Beat>,
-    has_news: bool,
+    has_updates: bool,
     partitions: BTreeMap<PartitionId, Partition>,
     /// Those in which it has not looked yet for what may be forgotten.
     unseen: Vec<PartitionId>,
@@ -268,7 +268,7 @@ pub struct Peer {
     /// Since when it sees that another view is needed.
     wanted: Option<u64>,
     /// Who may change the keys that it owns, in this view.
-    turns: Turns,
+    promises: Promises,
     /// When it has written values beside others.
     written: Written,
     receipts: BTreeMap<PeerId, Receipts>,
@@ -298,7 +298,7 @@ pub struct Peer {
 }
 
 impl Peer {
-    /// A peer that joins a ring, or begins one with others. No peer before has had the id of `me`, and earlier lives of the same seat have lower ones.
+    /// A peer that joins a ring, or begins one with others. No peer before has had the id of `me`, and earlier incarnations of the same seat have lower ones.
     #[must_use]
     pub fn new(me: Member, rules: Rules) -> Self {
         Self {
@@ -319,7 +319,7 @@ impl Peer {
             offer: 0,
             mixes: None,
             said: None,
-            has_news: false,
+            has_updates: false,
             partitions: BTreeMap::new(),
             unseen: Vec::new(),
             sync: Sync::new(me.id),
@@ -336,7 +336,7 @@ impl Peer {
             tiers: Tiers::default(),
             calm: 0,
             wanted: None,
-            turns: Turns::default(),
+            promises: Promises::default(),
             written: Written::default(),
             receipts: BTreeMap::new(),
             replaced: Replaced::default(),
@@ -440,8 +440,8 @@ impl Peer {
             self.beat = self.now.here + BEAT;
             self.say_hello(hello);
         }
-        if is_time || self.has_news {
-            self.has_news = false;
+        if is_time || self.has_updates {
+            self.has_updates = false;
             self.govern();
         }
         self.review_tenures();
@@ -451,7 +451,7 @@ impl Peer {
         self.apply_again();
         self.commands.keys().copied().collect::<Vec<_>>().into_iter().for_each(|call| self.go_on_with(call));
         self.list_again();
-        let due = self.turns.tick(self.now.here);
+        let due = self.promises.tick(self.now.here);
         self.answer_claims(due);
         self.repair();
         self.forget();
@@ -535,7 +535,7 @@ impl Peer {
     }
 
     /// What it has for a key.
-    fn held(&self, key: &Key) -> Option<Record> {
+    fn stored(&self, key: &Key) -> Option<Record> {
         let record = self.partitions.get(&self.partition_of(key))?.get(key)?;
         (!self.is_evicted(&record) && !self.has_lapsed(key, &record)).then_some(record)
     }
@@ -552,11 +552,11 @@ impl Peer {
         if let Some(view) = &self.view {
             self.tiers = self.tiers.with(view.oldest().sizes().tier(partition));
         }
-        let held = self.partitions.entry(partition).or_default();
-        if let Some(older) = held.replaced(key, &record) {
+        let stored = self.partitions.entry(partition).or_default();
+        if let Some(older) = stored.replaced(key, &record) {
             self.replaced.add(key, older, self.clock.now(self.now.wall).ms());
         }
-        let is_new = held.put(key, record, self.now.here);
+        let is_new = stored.put(key, record, self.now.here);
         if self.view.as_ref().is_none_or(|view| !view.owns(self.me.id, partition)) {
             self.strays.entry(partition).or_insert(self.now.here);
         }
@@ -595,7 +595,7 @@ impl Peer {
 
     /// Whether it has all that it owns, and is not the only one that has it.
     #[must_use]
-    pub fn is_whole(&self) -> bool {
-        self.mixes.is_none() && self.view.as_ref().is_some_and(|view| self.sync.is_whole(view.newest()))
+    pub fn is_complete(&self) -> bool {
+        self.mixes.is_none() && self.view.as_ref().is_some_and(|view| self.sync.is_complete(view.newest()))
     }
 }

@@ -62,14 +62,14 @@ struct KeyLease {
 
 /// The turns and promises of an owner. Keys are known by their hashes: if two are equal, they wait for each other.
 #[derive(Clone, Debug, Default)]
-pub struct Turns {
+pub struct Promises {
     promised: BTreeMap<u64, Ballot>,
     /// The highest promise that is forgotten: it counts for all keys.
     forgotten: Ballot,
     leases: BTreeMap<u64, KeyLease>,
 }
 
-impl Turns {
+impl Promises {
     /// A claim has come. It gets no answer as long as it waits.
     pub fn claim(&mut self, claim: Claim, now: u64) -> Vec<Answer> {
         let hash = stable(&claim.key);

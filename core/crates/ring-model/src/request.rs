@@ -532,14 +532,14 @@ impl Request {
         Next::Wait
     }
 
-    /// An owner has no room for the record of this round.
+    /// An owner has no capacity for the record of this round.
     pub fn full(&mut self, round: Round) -> Next {
         if round.round != self.round || self.told || !matches!(self.op, Op::Edit(_)) {
             return Next::Wait;
         }
         self.told = true;
         let (acks, wanted) = self.owners.progress(self.options.level, &self.holders);
-        // Others may have had room.
+        // Others may have had capacity.
         let maybe_applied = self.owners.all().len() > 1;
         Next::Fail(Unmet { acks, wanted, why: Why::Full, maybe_applied })
     }

@@ -62,10 +62,10 @@ pub struct Sync {
     /// Those that it has pulled each partition from, in this view.
     got: BTreeMap<PartitionId, BTreeSet<PeerId>>,
     pulls: BTreeMap<(PartitionId, PeerId), Cursor>,
-    /// What others have offered and differs from what is here. It is pulled when there is room.
+    /// What others have offered and differs from what is here. It is pulled when there is capacity.
     wanted: BTreeSet<(PartitionId, PeerId)>,
     /// The last of those that was begun. They take turns: some stay different until all have forgotten what was deleted.
-    turn: (PartitionId, PeerId),
+    last_begun: (PartitionId, PeerId),
     /// Up to when others have what is here, by the clock here.
     given: BTreeMap<(PartitionId, PeerId), u64>,
     /// Until when pages may be late because large values are ahead of them. To ask again would only make that worse.
@@ -82,7 +82,7 @@ impl Sync {
             got: BTreeMap::new(),
             pulls: BTreeMap::new(),
             wanted: BTreeSet::new(),
-            turn: (0, 0),
+            last_begun: (0, 0),
             given: BTreeMap::new(),
             loaded: 0,
         }
@@ -105,7 +105,7 @@ impl Sync {
     }
 
     /// Another view has begun. What others had they may have dropped, if they were away for some views.
-    pub fn turn(&mut self) {
+    pub fn begin_view(&mut self) {
         self.stop();
         self.given.clear();
     }
@@ -132,7 +132,7 @@ impl Sync {
 
     /// Whether it has all that it owns in a layout.
     #[must_use]
-    pub fn is_whole(&self, layout: &Layout) -> bool {
+    pub fn is_complete(&self, layout: &Layout) -> bool {
         self.lacking(layout).next().is_none()
     }
 
@@ -178,8 +178,8 @@ impl Sync {
             // Another one each time, as a source may be there and not have what it owns.
             let sources: Vec<PeerId> = sources.filter(|owner| is_there(*owner)).collect();
             if !is_asked && !sources.is_empty() {
-                let turn = usize::try_from(now / GIVE_UP).unwrap_or(0);
-                self.pull(partition, sources[turn % sources.len()]);
+                let attempt = usize::try_from(now / GIVE_UP).unwrap_or(0);
+                self.pull(partition, sources[attempt % sources.len()]);
             }
         }
         self.wanted.retain(|(_, from)| is_there(*from));
@@ -195,10 +195,10 @@ impl Sync {
 
     fn pull_wanted(&mut self) {
         while self.pulls.len() < PULLS {
-            let behind = self.wanted.range((Bound::Excluded(self.turn), Bound::Unbounded));
+            let behind = self.wanted.range((Bound::Excluded(self.last_begun), Bound::Unbounded));
             let Some(&next) = behind.chain(&self.wanted).next() else { return };
             self.wanted.remove(&next);
-            self.turn = next;
+            self.last_begun = next;
             self.pull(next.0, next.1);
         }
     }
@@ -284,12 +284,12 @@ pub fn answer(pull: &Pull, partition: Option<&Partition>, now: u64) -> Page {
     let mut done = 0;
     // The hash of the last record: the next page begins behind it, so that it has all records of one hash.
     let mut last = None;
-    for (hash, held) in parts.flat_map(|part| partition.list(part, pull.from)) {
+    for (hash, stored) in parts.flat_map(|part| partition.list(part, pull.from)) {
         if done >= PAGE && last != Some(hash) {
             page.next = Some(hash);
             break;
         }
-        let (key, record) = held.entry();
+        let (key, record) = stored.entry();
         (done, last) = (done + work(&key, &record), Some(hash));
         page.records.push((key, record));
     }

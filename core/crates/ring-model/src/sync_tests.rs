@@ -32,13 +32,13 @@ fn a_new_owner_has_a_partition_when_it_has_asked_enough_old_ones() {
     let mut sync = Sync::new(4);
     sync.begin(view.oldest());
     let first = asks(&mut sync, &view, 10);
-    assert!(first.len() == 1 && !sync.is_whole(view.newest()));
+    assert!(first.len() == 1 && !sync.is_complete(view.newest()));
     assert!(take(&mut sync, first[0]) && !take(&mut sync, first[0]), "the same one again gives nothing new");
     let second = asks(&mut sync, &view, 20);
-    assert!(second.len() == 1 && second != first && !sync.is_whole(view.newest()));
+    assert!(second.len() == 1 && second != first && !sync.is_complete(view.newest()));
     assert!(take(&mut sync, second[0]));
     assert!(asks(&mut sync, &view, 30).is_empty());
-    assert!(sync.is_whole(view.newest()), "two of three include one of every majority");
+    assert!(sync.is_complete(view.newest()), "two of three include one of every majority");
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn what_others_give_does_not_make_a_partition_whole() {
     sync.pull(0, other);
     assert!(take(&mut sync, other));
     assert_eq!(asks(&mut sync, &view, 10), [owner]);
-    assert!(!sync.is_whole(view.newest()));
+    assert!(!sync.is_complete(view.newest()));
 }
 
 #[test]
@@ -59,11 +59,11 @@ fn an_old_owner_needs_only_what_others_have() {
     let view = view(3).moving([1, 2, 4].map(member).to_vec());
     let mut sync = Sync::new(1);
     sync.begin(view.oldest());
-    assert!(!sync.is_whole(view.newest()), "it may lack what the two others have acknowledged");
+    assert!(!sync.is_complete(view.newest()), "it may lack what the two others have acknowledged");
     let asked = asks(&mut sync, &view, 10);
     assert!(take(&mut sync, asked[0]));
     asks(&mut sync, &view, 20);
-    assert!(sync.is_whole(view.newest()));
+    assert!(sync.is_complete(view.newest()));
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn nobody_waits_for_a_memory_that_is_gone() {
     sync.pull(0, 2);
     assert!(take(&mut sync, 2));
     sync.go_on(&view, 20, |_| true, |_, peer| peer != 2);
-    assert!(sync.is_whole(view.newest()));
+    assert!(sync.is_complete(view.newest()));
 }
 
 #[test]

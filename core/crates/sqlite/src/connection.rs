@@ -80,7 +80,7 @@ impl Connection {
         connection.with(|sql| {
             sql.busy_timeout(BUSY_WAIT)?;
             sql.set_prepared_statement_cache_capacity(32);
-            // Only the holder of the turn may change the file.
+            // Only the holder of the write lock may change the file.
             sql.set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)
         })?;
         Ok(connection)
@@ -88,11 +88,11 @@ impl Connection {
 
     /// One more connection to the same file.
     pub(crate) fn another(&self) -> Result<Self> {
-        files::check_place(&self.path, self.guards.inode)?;
+        files::check_not_replaced(&self.path, self.guards.inode)?;
         Self::new(&self.path, self.guards.clone(), self.clock.clone())
     }
 
-    /// The first connection of a client. The caller has the turn, or the file is in use.
+    /// The first connection of a client. The caller has the write lock, or the file is in use.
     pub(crate) fn prepare(
         path: &Path,
         guards: Arc<Guards>,
@@ -179,7 +179,7 @@ impl Connection {
     }
 
     pub(crate) fn read(&self, query: &Query) -> Result<Found> {
-        files::check_place(&self.path, self.guards.inode)?;
+        files::check_not_replaced(&self.path, self.guards.inode)?;
         self.with(|sql| {
             execute(sql, "BEGIN")?;
             Ok(query(&Rows { sql, path: &self.path }, self.clock.moment()))
@@ -188,7 +188,7 @@ impl Connection {
 
     /// A number that changes with each commit of another connection.
     pub(crate) fn write_position(&self) -> Result<u64> {
-        files::check_place(&self.path, self.guards.inode)?;
+        files::check_not_replaced(&self.path, self.guards.inode)?;
         let version: i64 = self.with(|sql| sql.query_row("PRAGMA data_version", [], |row| row.get(0)))?;
         Ok(self.salt | u64::from(version as u32))
     }
@@ -211,7 +211,7 @@ pub(crate) fn format(sql: &rusqlite::Connection) -> rusqlite::Result<u32> {
 }
 
 /// The bytes that can still be written, and how many of them are kept for finishing work. The file never shrinks, so its free pages count.
-pub(crate) fn room(sql: &rusqlite::Connection, path: &Path) -> rusqlite::Result<(u64, u64)> {
+pub(crate) fn free_space(sql: &rusqlite::Connection, path: &Path) -> rusqlite::Result<(u64, u64)> {
     let Ok((mut free, size)) = disk::free_and_total_bytes(path) else { return Ok((u64::MAX, 0)) };
     let reserve = RESERVE.min(size / 4);
     if free < 4 * reserve {

@@ -27,8 +27,8 @@ use crate::run::{self, Origin};
 use crate::system::{Guards, disk};
 use crate::{header, path};
 
-/// After this long a transaction takes no more commands, so that other processes get their turn.
-const TURN: Duration = Duration::from_millis(10);
+/// After this long a transaction takes no more commands, so that other processes get the write lock.
+const MAX_WRITE_LOCK_TIME: Duration = Duration::from_millis(10);
 /// After a slower commit, callers leave theirs to the writer's thread.
 const QUICK_COMMIT_TIME: Duration = Duration::from_millis(20);
 /// Whenever the log has grown by this much, the writer waits a moment for readers, and then empties it.
@@ -43,7 +43,7 @@ const RESCUE_ATTEMPTS: u32 = 20;
 /// A file that is open for writing. Its calls block.
 pub struct Database {
     pub(crate) connection: Connection,
-    turns: Arc<LockFile>,
+    writer_locks: Arc<LockFile>,
     commits: Commits,
     subscriber: Arc<dyn Subscriber>,
     flushes: bool,
@@ -90,34 +90,34 @@ impl Database {
         let unusable = |error| of_io(path, error);
         let guards = Guards::of(path, url.creates).map_err(unusable)?;
         header::check(path, &guards)?;
-        let turns = LockFile::open(path, &guards.database, subscriber.id()).map_err(unusable)?;
-        // Otherwise opening writes nothing. So a tool can read a file whose turn a stopped process has.
+        let writer_locks = LockFile::open(path, &guards.database, subscriber.id()).map_err(unusable)?;
+        // Otherwise opening writes nothing. So a tool can read a file whose write lock a stopped process has.
         let may_write = !guards.is_in_use() || !url.flushes;
-        let turn = may_write.then(|| turns.take()).transpose().map_err(unusable)?;
-        // The wait for the turn may have been long.
-        files::check_place(path, guards.inode)?;
+        let write_lock = may_write.then(|| writer_locks.take()).transpose().map_err(unusable)?;
+        // The wait for the write lock may have been long.
+        files::check_not_replaced(path, guards.inode)?;
         if is_given_up() {
             return Err(Error::closed("the client is closed"));
         }
-        let is_first = turn.is_some() && !guards.is_in_use();
+        let is_first = write_lock.is_some() && !guards.is_in_use();
         let connection = Connection::prepare(path, guards.clone(), clock, is_first)?;
         let commits = connection.with(Commits::at_end)?;
-        let is_restored = turns.notes().commit.is_none_or(|noted| noted > commits.last);
+        let is_restored = writer_locks.notes().commit.is_none_or(|noted| noted > commits.last);
         let origin = is_first.then_some(Origin { inode: guards.inode, is_restored });
         let boot = disk::boot_id();
         let run = connection.with(|sql| run::join(sql, origin, boot, url.flushes))?;
         connection.clock.run.store(run, Ordering::SeqCst);
         let files = Files::new(path, &guards)?;
         if is_first {
-            turns.ring(commits.last);
-            turns.note_cookie(files.cookie);
+            writer_locks.ring(commits.last);
+            writer_locks.note_cookie(files.cookie);
         }
         guards.set_ready().map_err(unusable)?;
-        advance_clock(&connection.clock, &turns.notes(), &commits);
+        advance_clock(&connection.clock, &writer_locks.notes(), &commits);
         Ok(Self {
             files,
             connection,
-            turns,
+            writer_locks,
             commits,
             subscriber,
             flushes: url.flushes,
@@ -147,11 +147,11 @@ impl Database {
         self.commits.deliver(&*self.subscriber)
     }
 
-    /// Waits for the turn, then asks for commands, and commits the first of them. Returns their answers: fewer than the commands if
-    /// the turn is over, and none while another program has a transaction open, or if the file was restored or has gone.
+    /// Waits for the write lock, then asks for commands, and commits the first of them. Returns their answers: fewer than the commands if
+    /// its time is over, and none while another program has a transaction open, or if the file was restored or has gone.
     pub fn commit<'c>(&mut self, commands: impl FnOnce() -> Vec<&'c Command>) -> Vec<Result<Answer>> {
-        let turn = self.turns.take().map_err(|error| of_io(self.path(), error));
-        self.commit_and_deliver(turn, &commands())
+        let write_lock = self.writer_locks.take().map_err(|error| of_io(self.path(), error));
+        self.commit_and_deliver(write_lock, &commands())
     }
 
     /// Commits one command, unless that may take long: its caller could not give up meanwhile.
@@ -159,16 +159,20 @@ impl Database {
         if self.failure.is_some() || self.commit_time > QUICK_COMMIT_TIME {
             return None;
         }
-        self.commit_and_deliver(Ok(self.turns.try_take()?), &[command]).pop()
+        self.commit_and_deliver(Ok(self.writer_locks.try_take()?), &[command]).pop()
     }
 
-    fn commit_and_deliver(&mut self, turn: Result<WriteLock>, commands: &[&Command]) -> Vec<Result<Answer>> {
-        let answers = turn.and_then(|turn| {
+    fn commit_and_deliver(
+        &mut self,
+        write_lock: Result<WriteLock>,
+        commands: &[&Command],
+    ) -> Vec<Result<Answer>> {
+        let answers = write_lock.and_then(|write_lock| {
             let began = time::machine();
-            let answers = self.commit_in(&turn, commands);
+            let answers = self.commit_in(&write_lock, commands);
             self.commit_time = time::machine() - began;
             self.has_held_up_writer =
-                commands.iter().all(|command| can_gather(command)) && self.turns.has_next_writer();
+                commands.iter().all(|command| can_gather(command)) && self.writer_locks.has_next_writer();
             answers
         });
         self.commits.deliver(&*self.subscriber);
@@ -176,15 +180,15 @@ impl Database {
         answers.unwrap_or_else(|error| commands.iter().map(|_| Err(error.again())).collect())
     }
 
-    fn commit_in(&mut self, turn: &WriteLock, commands: &[&Command]) -> Result<Vec<Result<Answer>>> {
+    fn commit_in(&mut self, write_lock: &WriteLock, commands: &[&Command]) -> Result<Vec<Result<Answer>>> {
         let Ok(log_bytes) = self.check_files() else { return Ok(Vec::new()) };
-        self.limit_log(turn, log_bytes);
+        self.limit_log(write_lock, log_bytes);
         // A later release may have migrated the file.
         header::check_format(self.path(), self.connection.with(connection::format)?)?;
         let is_durable = !commands.iter().all(|command| command.is_transient());
         self.set_flushing(self.flushes && is_durable)?;
-        let Self { connection, commits, turns, wrote, failure, .. } = self;
-        let notes = turns.notes();
+        let Self { connection, commits, writer_locks, wrote, failure, .. } = self;
+        let notes = writer_locks.notes();
         let mut is_restored = false;
         let mut is_committing = false;
         let committed = connection.with(|sql| {
@@ -202,11 +206,11 @@ impl Database {
             commits.read(sql)?;
             let time = advance_clock(&connection.clock, &notes, commits);
             if time.is_ahead() {
-                turns.note_time(time);
+                writer_locks.note_time(time);
             }
             let moment = Moment { now: time.store, run };
             let rows = Rows { sql, path: &connection.path };
-            let (free, reserve) = connection::room(sql, rows.path)?;
+            let (free, reserve) = connection::free_space(sql, rows.path)?;
             let batch = run_commands(&rows, moment, commands, free >= reserve);
             if failure.is_some() {
                 // So that any answer shows that the file takes writes again.
@@ -220,14 +224,14 @@ impl Database {
             is_committing = true;
             execute(sql, "COMMIT")?;
             if !for_others.is_empty() {
-                turns.ring(number);
+                writer_locks.ring(number);
             }
             commits.committed(number, moment.now, batch.notices);
             *wrote = is_durable.then(time::machine).or(*wrote);
             Ok(batch.answers)
         });
         if is_restored {
-            self.follow_restore(turn)?;
+            self.follow_restore(write_lock)?;
         }
         // A full disk refuses a page before the commit is marked. After any other error, the mark may be in the log.
         committed.map_err(|error| {
@@ -251,7 +255,7 @@ impl Database {
         self.files.check(&self.connection.guards)
     }
 
-    /// Whether the tables were restored or emptied in place, as far as one can tell without the turn.
+    /// Whether the tables were restored or emptied in place, as far as one can tell without the write lock.
     pub(crate) fn seems_restored(&self) -> bool {
         let known_run = self.connection.clock.run.load(Ordering::SeqCst);
         self.connection
@@ -260,13 +264,13 @@ impl Database {
     }
 
     /// Goes on from tables that were restored or emptied in place. The first client that notices begins another run.
-    fn follow_restore(&mut self, _turn: &WriteLock) -> Result<()> {
+    fn follow_restore(&mut self, _write_lock: &WriteLock) -> Result<()> {
         let known_run = self.connection.clock.run.load(Ordering::SeqCst);
         let (mut run, last) = self.connection.with(run::stored)?;
         if run <= known_run {
             run = self.connection.with(|sql| run::begin_after_loss(sql, known_run))?;
         }
-        self.turns.ring(last);
+        self.writer_locks.ring(last);
         self.commits = self.connection.with(Commits::at_end)?;
         self.connection.clock.run.store(run, Ordering::SeqCst);
         self.subscriber.forked();
@@ -286,18 +290,18 @@ impl Database {
         if self.files.is_damaged(guards) {
             return false;
         }
-        if let Ok(turn) = self.turns.take() {
-            _ = (0..RESCUE_ATTEMPTS).any(|_| self.empty_log(&turn));
+        if let Ok(write_lock) = self.writer_locks.take() {
+            _ = (0..RESCUE_ATTEMPTS).any(|_| self.empty_log(&write_lock));
         }
         disk::has_name(&guards.database)
     }
 
     /// SQLite's own checkpoints do not wait, so readers that overlap can keep the log from ever beginning again.
-    fn limit_log(&mut self, turn: &WriteLock, size: u64) {
+    fn limit_log(&mut self, write_lock: &WriteLock, size: u64) {
         if size < LOG_STEP {
             self.log_limit = LOG_STEP;
         }
-        if size < self.log_limit || self.empty_log(turn) {
+        if size < self.log_limit || self.empty_log(write_lock) {
             return;
         }
         self.log_limit = size + LOG_STEP;
@@ -308,7 +312,7 @@ impl Database {
     }
 
     /// Moves the whole log into the file. Returns whether it could.
-    fn empty_log(&self, _turn: &WriteLock) -> bool {
+    fn empty_log(&self, _write_lock: &WriteLock) -> bool {
         let checkpoint = |sql: &rusqlite::Connection| {
             sql.query_row("PRAGMA wal_checkpoint(TRUNCATE)", [], |row| row.get(0))
         };
@@ -330,10 +334,10 @@ impl Database {
     }
 
     fn checkpoint(&self) {
-        if let Ok(turn) = self.turns.take()
+        if let Ok(write_lock) = self.writer_locks.take()
             && self.check_files().is_ok_and(|log| log > 0)
         {
-            self.empty_log(&turn);
+            self.empty_log(&write_lock);
         }
     }
 }
@@ -344,12 +348,12 @@ fn advance_clock(clock: &Clock, notes: &Notes, commits: &Commits) -> StoreTime {
     clock.advance(StoreTime { store: commits.at, wall: commits.at })
 }
 
-/// Runs commands until the turn is over.
-fn run_commands(rows: &Rows<'_>, moment: Moment, commands: &[&Command], has_room: bool) -> Batch {
-    let end = time::machine() + TURN;
+/// Runs commands until its time is over.
+fn run_commands(rows: &Rows<'_>, moment: Moment, commands: &[&Command], has_space: bool) -> Batch {
+    let end = time::machine() + MAX_WRITE_LOCK_TIME;
     let mut batch = Batch::default();
     for command in commands {
-        let applied = if !has_room && command.needs_room() {
+        let applied = if !has_space && command.needs_storage() {
             Err(errors::full(rows.path))
         } else {
             without_panic(|| machine::apply(Some(rows), &mut batch.writes, moment, command))

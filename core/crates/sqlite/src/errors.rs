@@ -60,7 +60,7 @@ pub(crate) fn of_sqlite(path: &Path, error: rusqlite::Error) -> Error {
         ErrorCode::DatabaseCorrupt | ErrorCode::NotADatabase | ErrorCode::Unknown => {
             damaged(path, &error.to_string())
         }
-        ErrorCode::DatabaseBusy => held(path, None, None).with_code(ponos_model::error::ErrorCode::Locked),
+        ErrorCode::DatabaseBusy => locked(path, None, None).with_code(ponos_model::error::ErrorCode::Locked),
         ErrorCode::CannotOpen | ErrorCode::ReadOnly | ErrorCode::PermissionDenied => forbidden(path, &error),
         _ => about(path, ErrorKind::Unavailable, &format!("cannot be used: {error}")).with_source(error),
     }
@@ -85,19 +85,19 @@ fn forbidden(path: &Path, error: &dyn std::fmt::Display) -> Error {
     about(at_fault.as_deref().unwrap_or(path), ErrorKind::Invalid, &what)
 }
 
-/// The error of a call that has waited too long. `turn` is the process that has the turn, and `writer` one that has a transaction open.
-pub(crate) fn held(path: &Path, turn: Option<u32>, writer: Option<u32>) -> Error {
+/// The error of a call that has waited too long. `write_lock` is the process that has the write lock, and `writer` one that has a transaction open.
+pub(crate) fn locked(path: &Path, write_lock: Option<u32>, writer: Option<u32>) -> Error {
     let own = std::process::id();
-    let what = match (turn, writer) {
+    let what = match (write_lock, writer) {
         (_, Some(writer)) if writer == own => {
             "is held by a transaction of this process: commit that before the call, or give ponos a file of its own".to_owned()
         }
-        // The one with the turn only waits for it.
-        (_, Some(writer)) if turn != Some(writer) => {
+        // The one with the write lock only waits for it.
+        (_, Some(writer)) if write_lock != Some(writer) => {
             format!("is held by process {writer}: another program has a transaction open on it")
         }
-        (Some(turn), _) if turn != own => {
-            format!("is held by process {turn}, which is stopped or waits for its disk: resume or end it")
+        (Some(write_lock), _) if write_lock != own => {
+            format!("is held by process {write_lock}, which is stopped or waits for its disk: resume or end it")
         }
         _ => "takes no writes in time: another program has a transaction open on it, or its disk is slow".to_owned(),
     };

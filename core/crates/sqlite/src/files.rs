@@ -8,7 +8,7 @@ use crate::errors::{about, of_io};
 use crate::header::Header;
 use crate::sibling::sibling;
 use crate::system::Guards;
-use crate::system::disk::place_of;
+use crate::system::disk::file_info;
 
 /// The files as they were when the database was opened.
 pub(crate) struct Files {
@@ -18,8 +18,8 @@ pub(crate) struct Files {
 }
 
 /// Returns the size of a file, if it is still in its place.
-pub(crate) fn check_place(file: &Path, inode: u64) -> Result<u64> {
-    let found = place_of(file).ok().filter(|found| found.inode == inode);
+pub(crate) fn check_not_replaced(file: &Path, inode: u64) -> Result<u64> {
+    let found = file_info(file).ok().filter(|found| found.inode == inode);
     let what =
         "was deleted, moved or replaced while in use: put it back, or start a program that creates a new one";
     found.map(|found| found.bytes).ok_or_else(|| about(file, ErrorKind::Unavailable, what))
@@ -40,7 +40,7 @@ impl Files {
     pub(crate) fn new(path: &Path, guards: &Guards) -> Result<Self> {
         let mut inodes = vec![(path.to_owned(), guards.inode)];
         for file in ["shm", "lock", "wal"].map(|suffix| sibling(path, suffix)) {
-            let inode = place_of(&file).map_err(|error| of_io(&file, error))?.inode;
+            let inode = file_info(&file).map_err(|error| of_io(&file, error))?.inode;
             inodes.push((file, inode));
         }
         let header = Header::read(&guards.database).map_err(|error| of_io(path, error))?;
@@ -49,7 +49,8 @@ impl Files {
 
     /// Whether the log does not fit the database any more, and must not be moved into it.
     pub(crate) fn is_damaged(&self, guards: &Guards) -> bool {
-        let has_own_log = self.inodes.last().is_some_and(|(log, inode)| check_place(log, *inode).is_ok());
+        let has_own_log =
+            self.inodes.last().is_some_and(|(log, inode)| check_not_replaced(log, *inode).is_ok());
         self.is_overwritten(guards) || (has_own_log && check_log(&self.inodes[0].0, guards).is_err())
     }
 
@@ -60,7 +61,8 @@ impl Files {
 
     /// Refuses files that another process would not find. Returns the size of the log.
     pub(crate) fn check(&self, guards: &Guards) -> Result<u64> {
-        let log_bytes = self.inodes.iter().try_fold(0, |_, (file, inode)| check_place(file, *inode))?;
+        let log_bytes =
+            self.inodes.iter().try_fold(0, |_, (file, inode)| check_not_replaced(file, *inode))?;
         if self.is_overwritten(guards) {
             return Err(about(
                 &self.inodes[0].0,

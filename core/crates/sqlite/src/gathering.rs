@@ -20,7 +20,7 @@ pub(crate) fn shows_backlog(command: &Command, answer: &Answer) -> bool {
     let (Command::Pool(_, command), Answer::Pool(Reply::Synced(synced))) = (command, answer) else {
         return false;
     };
-    matches!(&**command, PoolCommand::Sync(sync) if synced.more || synced.claimed.len() >= sync.room as usize)
+    matches!(&**command, PoolCommand::Sync(sync) if synced.more || synced.claimed.len() >= sync.capacity as usize)
 }
 
 /// The time after a sync that has held up another writer.

@@ -11,7 +11,7 @@ use ponos_model::store_time::StoreTime;
 use ponos_store::records::u64_at;
 
 use crate::sibling::sibling;
-use crate::system::{TurnLocks, disk};
+use crate::system::{WriterLocks, disk};
 
 const COMMIT_OFFSET: usize = 0;
 const COOKIE_OFFSET: usize = 8;
@@ -49,25 +49,25 @@ impl Notes {
     }
 }
 
-pub(crate) struct LockFile(TurnLocks);
+pub(crate) struct LockFile(WriterLocks);
 
 /// The right to write, until it is dropped.
 pub(crate) struct WriteLock(Arc<LockFile>);
 
 impl LockFile {
     pub(crate) fn open(path: &Path, database: &File, client: u64) -> io::Result<Arc<Self>> {
-        Ok(Arc::new(Self(TurnLocks::open(&sibling(path, "lock"), database, client)?)))
+        Ok(Arc::new(Self(WriterLocks::open(&sibling(path, "lock"), database, client)?)))
     }
 
-    /// Waits for the turn. The next writer holds a lock too, so the current one cannot get ahead of it again.
+    /// Waits for the write lock. The next writer holds a lock too, so the current one cannot get ahead of it again.
     pub(crate) fn take(self: &Arc<Self>) -> io::Result<WriteLock> {
         self.0.lock_next_writer()?;
-        let turn = self.0.lock_writer().map(|()| WriteLock(self.clone()));
+        let write_lock = self.0.lock_writer().map(|()| WriteLock(self.clone()));
         self.0.unlock_next_writer()?;
-        turn
+        write_lock
     }
 
-    /// Takes the turn if no other writer has it or waits for it.
+    /// Takes the write lock if no other writer has it or waits for it.
     pub(crate) fn try_take(self: &Arc<Self>) -> Option<WriteLock> {
         (!self.has_next_writer() && self.0.try_lock_writer()).then(|| WriteLock(self.clone()))
     }
@@ -99,12 +99,12 @@ impl LockFile {
     }
 
     pub(crate) fn has_client(path: &Path, client: u64) -> bool {
-        File::open(sibling(path, "lock")).is_ok_and(|file| TurnLocks::has_client(&file, client))
+        File::open(sibling(path, "lock")).is_ok_and(|file| WriterLocks::has_client(&file, client))
     }
 
     /// The pid of the process that others wait for, as it is in its own container.
     pub(crate) fn holder(path: &Path) -> Option<u32> {
-        TurnLocks::holder(&File::open(sibling(path, "lock")).ok()?)
+        WriterLocks::holder(&File::open(sibling(path, "lock")).ok()?)
     }
 }
 

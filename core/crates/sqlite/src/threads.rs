@@ -16,9 +16,9 @@ use ponos_store::backend::{Backend, Disk, Found, Query, Reply};
 use ponos_store::machine::{Answer, Command};
 use tokio::sync::{mpsc, oneshot, watch};
 
-use crate::connection::{Connection, room};
+use crate::connection::{Connection, free_space};
 use crate::database::without_panic;
-use crate::errors::{held, of_io};
+use crate::errors::{locked, of_io};
 use crate::lock_file::LockFile;
 use crate::system::{Alarm, fork};
 use crate::writer::{Job, Queue, Shared};
@@ -38,7 +38,7 @@ pub struct Sqlite {
     reads: mpsc::Sender<Read>,
     /// The threads have its only receivers.
     running: watch::Sender<()>,
-    /// The time that a command waits for its turn. It is below the timeout of a call, so the caller learns who holds the file.
+    /// The time that a command waits for the write lock. It is below the timeout of a call, so the caller learns who holds the file.
     patience: Duration,
     /// See [`fork::generation`].
     generation: u64,
@@ -95,17 +95,17 @@ impl Sqlite {
             drop(is_running);
         })?;
         let opened = time::within(time::after(timeout), "opening", async { Ok(opened.await) }).await;
-        opened.map_err(|_| backend.held(None))?.map_err(|_| closed())??;
+        opened.map_err(|_| backend.locked(None))?.map_err(|_| closed())??;
         Ok(backend)
     }
 
-    fn held(&self, writer: Option<u32>) -> Error {
-        held(&self.shared.path, LockFile::holder(&self.shared.path), writer)
+    fn locked(&self, writer: Option<u32>) -> Error {
+        locked(&self.shared.path, LockFile::holder(&self.shared.path), writer)
     }
 
     /// Names the process that commands wait for.
     async fn find_holder(&self) -> Error {
-        self.held(self.on_reader(|reader| Ok(reader.guards.foreign_writer())).await.unwrap_or_default())
+        self.locked(self.on_reader(|reader| Ok(reader.guards.foreign_writer())).await.unwrap_or_default())
     }
 
     /// Reports an outage if no process commits for a while. A long queue alone is none.
@@ -233,9 +233,10 @@ impl Backend for Sqlite {
 
     fn disk(&self) -> Reply<'_, Option<Disk>> {
         Box::pin(async {
-            let (free, reserve) = self.on_reader(|reader| reader.with(|sql| room(sql, &reader.path))).await?;
+            let (free, reserve) =
+                self.on_reader(|reader| reader.with(|sql| free_space(sql, &reader.path))).await?;
             Ok(Some(Disk {
-                place: self.shared.path.display().to_string(),
+                location: self.shared.path.display().to_string(),
                 flushes: self.shared.url.flushes,
                 free,
                 reserve,

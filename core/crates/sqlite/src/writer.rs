@@ -221,7 +221,7 @@ impl Shared {
         }
         let mut jobs = Vec::new();
         let taken = &mut jobs;
-        // They are taken only once this process has the turn, so all that have come meanwhile share the commit.
+        // They are taken only once this process has the write lock, so all that have come meanwhile share the commit.
         let answers = database.commit(move || {
             let waiting = &mut self.queue.lock().jobs;
             taken.extend(waiting.drain(..waiting.len().min(MAX_COMMANDS_PER_COMMIT)));

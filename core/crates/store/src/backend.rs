@@ -145,12 +145,12 @@ pub trait Subscriber: Send + Sync {
 /// The disk of a backend.
 #[derive(Clone, Debug)]
 pub struct Disk {
-    /// The place of the data, for operators.
-    pub place: String,
+    /// The location of the data, for operators.
+    pub location: String,
     /// Whether a commit is flushed before it is answered.
     pub flushes: bool,
     /// The bytes that can still be written: those of the disk, and those that deleted data has left.
     pub free: u64,
-    /// With fewer free bytes, commands that [need room](Command::needs_room) are refused.
+    /// With fewer free bytes, commands that [need storage](Command::needs_storage) are refused.
     pub reserve: u64,
 }

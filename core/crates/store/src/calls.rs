@@ -164,7 +164,7 @@ pub struct Settlement {
     /// The consumer that asks.
     pub consumer: ConsumerId,
     /// The event that it acknowledges; the step is done only if it holds that.
-    pub event: group::Place,
+    pub event: group::EventRef,
 }
 
 /// What is done to objects of one scope: all of it, or nothing.

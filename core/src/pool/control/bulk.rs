@@ -122,8 +122,8 @@ impl Pool {
             ));
         }
         if let Some(most) = filter.at_most.filter(|_| filter.cursor.as_deref().is_none_or(str::is_empty)) {
-            let whole = TaskFilter { scan: None, at_most: None, ..filter.clone() };
-            let BulkResult { matched, followers, .. } = self.sweep(action, &whole, states, true).await?;
+            let unbounded = TaskFilter { scan: None, at_most: None, ..filter.clone() };
+            let BulkResult { matched, followers, .. } = self.sweep(action, &unbounded, states, true).await?;
             if matched + followers > most {
                 let others = if followers > 0 { format!(", {followers} follow them") } else { String::new() };
                 let message = format!(
@@ -143,8 +143,8 @@ impl Pool {
         states: &[State],
         dry_run: bool,
     ) -> Result<BulkResult> {
-        if let Some(whole) = self.parts() {
-            return whole.sweep(action, filter, states, dry_run).await;
+        if let Some(unbounded) = self.parts() {
+            return unbounded.sweep(action, filter, states, dry_run).await;
         }
         let mut scan = Scan::open(self, filter, states, Order::OldestFirst).await?;
         let (mut matched, mut changed) = (0, 0);
@@ -213,8 +213,8 @@ impl Pool {
     #[boxed]
     pub async fn resume_all(&self, state: TaskState, most: usize) -> Result<usize> {
         let resumed = async {
-            if let Some(whole) = self.parts() {
-                return whole.resume_all(state, most).await;
+            if let Some(unbounded) = self.parts() {
+                return unbounded.resume_all(state, most).await;
             }
             if !matches!(state, TaskState::Dead | TaskState::Parked | TaskState::Retrying) {
                 let state = state.as_str();

@@ -39,8 +39,8 @@ impl Pool {
             if *whose == Whose::Pool && limit != (Limit { waiting: limit.waiting, ..Limit::default() }) {
                 return Err(Error::invalid("a whole pool limits only how many tasks wait"));
             }
-            if let Some(whole) = self.parts() {
-                return whole.limit(whose.checked_key()?, limit.bounds()).await;
+            if let Some(parted) = self.parts() {
+                return parted.limit(whose.checked_key()?, limit.bounds()).await;
             }
             match self.shared.apply(Command::Limit((whose.checked_key()?.into(), limit.bounds()))).await {
                 Err(error) if error.kind() == ErrorKind::Conflict => Err(Error::conflict(

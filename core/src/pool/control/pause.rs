@@ -38,7 +38,7 @@ impl Pool {
         let resumed = async {
             let (_pass, name) = (self.shared.enter()?, whose.checked_key()?);
             self.apply_under(&name, Command::Pause((name.clone().into(), false))).await?;
-            let mut limits = self.members_under(&name)[0].shared.limit_facts(vec![name]).await?;
+            let mut limits = self.members_under(&name)[0].shared.read_limits(vec![name]).await?;
             match limits.pop().filter(|set| set.limit.paused) {
                 Some(set) => self.limit(whose, Limit { paused: false, ..set.limit }).await,
                 None => Ok(()),

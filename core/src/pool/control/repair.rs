@@ -260,15 +260,15 @@ impl<'a> Repair<'a> {
                 is_own,
             }))
         };
-        let mut is_whole = true;
+        let mut is_complete = true;
         for children in plan.children.chunks(TASKS_AT_ONCE) {
             let calls: Vec<_> =
                 children.iter().filter(|child| child.has_failed || is_cancelled).map(reattach).collect();
             for outcome in join_all(calls).await {
-                is_whole &= unless_refused(outcome)?.is_some();
+                is_complete &= unless_refused(outcome)?.is_some();
             }
         }
-        Ok(is_whole)
+        Ok(is_complete)
     }
 
     /// Lets the parents of resumed tasks wait for them again. Returns the plans of those that have to be resumed for that.

@@ -9,7 +9,7 @@ use std::time::Duration;
 use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_pool_model::pool::durable::replay::FailedAttempt;
-use ponos_pool_model::pool::inspect::why::WorkerFacts;
+use ponos_pool_model::pool::inspect::why::WorkerStatus;
 
 use crate::pool::worker::job::Job;
 use crate::pool::worker::run::Run;
@@ -22,7 +22,7 @@ const TAKE_OVER_POLL: Duration = Duration::from_millis(25);
 
 /// What decides which rules a run gets.
 #[derive(Default)]
-pub(super) struct RuleFacts {
+pub(super) struct RuleInputs {
     /// Whether its handler has made a call that release 0.3.0 lacks.
     has_exact_call: AtomicBool,
     /// Whether its task is cancelled. The end of a grace also cancels a handler, but then the task goes on.
@@ -32,7 +32,7 @@ pub(super) struct RuleFacts {
     is_cleaning_up: AtomicBool,
 }
 
-impl RuleFacts {
+impl RuleInputs {
     pub(super) fn note_cancel(&self) {
         self.is_cancelled.store(true, Ordering::Relaxed);
     }
@@ -55,7 +55,7 @@ impl Runner {
         let has_exact_option =
             options.is_some_and(|options| options.compensates || options.on_dead.is_some());
         self.named_exact_replay(run).unwrap_or_else(|| {
-            has_exact_option || run.durable.rule_facts.has_exact_call.load(Ordering::Relaxed)
+            has_exact_option || run.durable.rule_inputs.has_exact_call.load(Ordering::Relaxed)
         })
     }
 
@@ -116,7 +116,7 @@ impl Job {
     /// Notes a call that release 0.3.0 lacks.
     #[doc(hidden)]
     pub fn note_exact_call(&self) {
-        self.run.durable.rule_facts.has_exact_call.store(true, Ordering::Relaxed);
+        self.run.durable.rule_inputs.has_exact_call.store(true, Ordering::Relaxed);
     }
 
     /// Warns of a task that an exact replay would not add.
@@ -129,14 +129,14 @@ impl Job {
     /// Whether this step may begin although its task is cancelled. A handler that waits is never run for a cancel, so it cannot count
     /// on that, and has `compensates` instead.
     pub(super) fn may_clean_up(&self, name: &str) -> bool {
-        let facts = &self.run.durable.rule_facts;
-        if !facts.is_cancelled.load(Ordering::Relaxed)
+        let context = &self.run.durable.rule_inputs;
+        if !context.is_cancelled.load(Ordering::Relaxed)
             || self.runner.is_exact(&self.run)
             || self.run.journal().has_limits()
         {
             return false;
         }
-        if facts.has_ignored_cancel.load(Ordering::Relaxed)
+        if context.has_ignored_cancel.load(Ordering::Relaxed)
             && self.runner.named_exact_replay(&self.run).is_none()
         {
             const MESSAGE: &str = "a step does not begin, because its task was cancelled during the step before: \
@@ -144,7 +144,7 @@ impl Job {
             self.runner.warn_of_rule(&self.run, name, MESSAGE);
             return false;
         }
-        facts.is_cleaning_up.store(true, Ordering::Relaxed);
+        context.is_cleaning_up.store(true, Ordering::Relaxed);
         const MESSAGE: &str = "a step begins after its task was cancelled, so that the handler can clean up: \
             to begin none, give the kind exact_replay=true; to confirm this, exact_replay=false";
         self.runner.warn_of_rule(&self.run, name, MESSAGE);
@@ -205,7 +205,7 @@ impl Job {
     }
 }
 
-fn is_of_this_process(worker: &WorkerFacts) -> bool {
+fn is_of_this_process(worker: &WorkerStatus) -> bool {
     let own = crate::pool::shared::members::this_process(0, 0);
     worker.member.process.as_ref().is_some_and(|process| process.pid == own.pid && process.host == own.host)
 }

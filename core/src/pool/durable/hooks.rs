@@ -38,7 +38,7 @@ impl DurableHooks for Run {
     async fn before_handler(self: &Arc<Self>, runner: &Arc<Runner>) -> Result<()> {
         if runner.handlers.compensates(&self.task.spec.kind) && !self.task.is_resident() {
             Box::pin(runner.write_part(self, part::COMPENSATES, "1".into())).await?;
-            // Its cancel comes as news.
+            // Its cancel comes as an update.
             Job::new(runner.clone(), self.clone()).start_following();
         }
         Ok(())
@@ -75,7 +75,7 @@ impl DurableHooks for Run {
             return outcome;
         }
         let outcome = runner.outcome(self, ended, |error| self.journal().is_final(error));
-        runner.with_late_news(self, outcome).await
+        runner.with_late_updates(self, outcome).await
     }
 
     async fn conclude(&self, runner: &Runner, ended: Result<Outcome, Interrupt>) -> Conclusion {
@@ -94,7 +94,7 @@ impl DurableHooks for Run {
     fn tell_function(&self, change: Change) {
         let wakers = &self.durable.wakers;
         match change {
-            Change::Checkpoints => wakers.news.notify_one(),
+            Change::Checkpoints => wakers.updates.notify_one(),
             Change::Drain => wakers.changed(),
             Change::NextClaim => wakers.next_run.notify_one(),
             Change::Cancel => cancel(self),
@@ -120,7 +120,7 @@ fn cancel(run: &Run) {
     let has_stopped =
         run.stop_if(|journal| journal.idle_mark().is_some() && journal.stop(Outcome::Postponed(0)));
     if !has_stopped {
-        run.durable.rule_facts.note_cancel();
+        run.durable.rule_inputs.note_cancel();
         run.call.tell(CancelLevel::Cancelled);
     }
 }

@@ -129,7 +129,7 @@ impl Job {
         if (1..=now).contains(&self.run.task.head.deadline) {
             return (0, Stop::Suspend);
         }
-        let is_full = self.runner.runtime.with(|calls| calls.room() == 0);
+        let is_full = self.runner.runtime.with(|calls| calls.capacity() == 0);
         let longest_pause_ms = match self.time_left() {
             _ if self.is_in_test() => 0,
             // The function needs some of the time too.
@@ -138,8 +138,8 @@ impl Job {
         };
         let is_draining = self.stop_reason() == Some(CancelLevel::Draining);
         let journal = self.run.journal();
-        let is_place_needed = is_full && !journal.has_lent_place;
-        Idleness { is_claim_needed, is_place_needed, is_draining, ..journal.idleness(now, longest_pause_ms) }
+        let is_permit_needed = is_full && !journal.has_lent_permit;
+        Idleness { is_claim_needed, is_permit_needed, is_draining, ..journal.idleness(now, longest_pause_ms) }
             .decide()
     }
 

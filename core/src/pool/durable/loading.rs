@@ -1,4 +1,4 @@
-//! Reads what earlier runs of a task have stored, and the news that come while it runs.
+//! Reads what earlier runs of a task have stored, and the updates that come while it runs.
 //!
 //! A worker caches the journals of the tasks that it has suspended. So a waking reads only what is new, also if other
 //! workers have run the task meanwhile. Whenever the logs have a gap, it reads everything.
@@ -18,7 +18,7 @@ use crate::pool::shared::checkpoints::count_of;
 use crate::pool::worker::run::Run;
 use crate::pool::worker::runner::Runner;
 
-/// Up to this many awaited checkpoints are simply read again. That saves a round trip for the names of the news.
+/// Up to this many awaited checkpoints are simply read again. That saves a round trip for the names of the updates.
 const FEW_AWAITED: usize = 4;
 
 impl Runner {
@@ -43,9 +43,9 @@ impl Runner {
         let (summary, _) = summary?;
         // Without that page, the engine has lost writes, or the task has begun again.
         let Some(new_pages) = pages.strip_prefix(&[last_page]) else { return Ok(None) };
-        let (events, news) = tokio::join!(biased; shared.read_events(new_pages), self.names_of_news(task, snapshot.news + 1..=summary.news));
+        let (events, updates) = tokio::join!(biased; shared.read_events(new_pages), self.names_of_updates(task, snapshot.updates + 1..=summary.updates));
         let events = events?;
-        let Some(mut names) = news? else { return Ok(None) };
+        let Some(mut names) = updates? else { return Ok(None) };
         let mut starts = Vec::new();
         for event in &events {
             if let Event::Suspended(run) = event {
@@ -63,32 +63,33 @@ impl Runner {
             .checkpoints
             .extend(names.into_iter().zip(found).filter_map(|(name, stored)| Some((name, stored?))));
         snapshot.events.extend(events);
-        snapshot.news = summary.news;
+        snapshot.updates = summary.updates;
         // If the engine has fewer, an operator has forgotten some.
         Ok((count_of(&snapshot.checkpoints) == summary.count as usize).then_some(snapshot))
     }
 
-    /// The checkpoints that these pieces of news are about; `None` if release 0.3.0 has announced one, which logs no name.
-    async fn names_of_news(
+    /// The checkpoints that these updates are about; `None` if release 0.3.0 has announced one, which logs no name.
+    async fn names_of_updates(
         &self,
         task: &Task,
-        news: RangeInclusive<u64>,
+        updates: RangeInclusive<u64>,
     ) -> Result<Option<BTreeSet<SmolStr>>> {
-        let keys: Vec<_> = news.map(|number| keys::parts(task).then(part::NEWS).number(number)).collect();
+        let keys: Vec<_> =
+            updates.map(|number| keys::parts(task).then(part::UPDATES).number(number)).collect();
         Ok(self.pool.shared.get(&keys).await?.into_iter().map(|name| Some(keys::text(&name?))).collect())
     }
 
     /// Reads the checkpoints that have got their outcomes from outside.
     #[boxed]
-    pub(super) async fn read_news(&self, run: &Run) -> Result<()> {
+    pub(super) async fn read_updates(&self, run: &Run) -> Result<()> {
         let shared = &self.pool.shared;
         let (seen, awaited) = run.journal().awaited(FEW_AWAITED);
         let (summary, found) = shared.named_checkpoints(&run.task, &awaited).await?;
         let found = awaited.into_iter().zip(found).filter_map(|(name, stored)| Some((name, stored?)));
-        if run.journal().learn_news(summary.news, found.collect()) {
+        if run.journal().learn_updates(summary.updates, found.collect()) {
             return Ok(());
         }
-        let found = match self.names_of_news(&run.task, seen + 1..=summary.news).await? {
+        let found = match self.names_of_updates(&run.task, seen + 1..=summary.updates).await? {
             Some(names) => {
                 let names: Vec<_> = names.into_iter().collect();
                 let (_, found) = shared.named_checkpoints(&run.task, &names).await?;
@@ -96,7 +97,7 @@ impl Runner {
             }
             None => shared.checkpoints(&run.task).await?.1,
         };
-        run.journal().learn_all_news(summary.news, found);
+        run.journal().learn_all_updates(summary.updates, found);
         Ok(())
     }
 }

@@ -133,7 +133,7 @@ impl Pool {
         let task = self.handle(id);
         let mut patience = Patience::new(self.shared.timeout);
         loop {
-            let refusal = match self.with_room(&new, || task.post(name, &envelope, Some(&add))).await {
+            let refusal = match self.with_capacity(&new, || task.post(name, &envelope, Some(&add))).await {
                 Err(error) if error.kind() == ErrorKind::Conflict => error,
                 sent => return sent.map(|()| task),
             };

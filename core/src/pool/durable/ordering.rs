@@ -72,11 +72,11 @@ impl<'a> OpenCall<'a> {
     /// Waits until it is this call's turn to end in this way.
     pub(super) async fn end_in_order(self, end: Delivery) -> Result<()> {
         let Self { job, state: CallState { id, .. } } = self;
-        if let Some(turn) = job.queue(id, end) {
+        if let Some(delivery) = job.queue(id, end) {
             job.start_following();
             tokio::select! {
                 biased;
-                _picked_up = turn => {}
+                _picked_up = delivery => {}
                 () = job.cancelled() => {}
             }
         }
@@ -194,19 +194,19 @@ impl Job {
             return None;
         }
         journal.complete(call, end, self.now());
-        if journal.replay.next() == Next::Deliver(call) && !journal.has_lent_place {
+        if journal.replay.next() == Next::Deliver(call) && !journal.has_lent_permit {
             journal.deliver(call);
             return None;
         }
-        let (sender, turn) = oneshot::channel();
-        self.run.durable.turns.lock().insert(call, sender);
+        let (sender, delivery) = oneshot::channel();
+        self.run.durable.deliveries.lock().insert(call, sender);
         self.run.durable.wakers.changed();
-        Some(turn)
+        Some(delivery)
     }
 
     fn withdraw(&self, call: CallId) {
         self.run.journal().replay.withdraw(call);
-        self.run.durable.turns.lock().remove(&call);
+        self.run.durable.deliveries.lock().remove(&call);
         self.run.durable.wakers.changed();
     }
 
@@ -242,17 +242,17 @@ impl Job {
 
     async fn deliver(&self, call: CallId) {
         self.until_placed().await;
-        let turn = {
+        let delivery = {
             let mut journal = self.run.journal();
             // An earlier outcome may have come meanwhile, or the handler has cancelled the call.
             if journal.replay.next() != Next::Deliver(call) {
                 return;
             }
             journal.deliver(call);
-            self.run.durable.turns.lock().remove(&call)
+            self.run.durable.deliveries.lock().remove(&call)
         };
         let (receipt, picked_up) = oneshot::channel();
-        drop(turn.map(|turn| turn.send(receipt)));
+        drop(delivery.map(|delivery| delivery.send(receipt)));
         tokio::select! {
             biased;
             _ = picked_up => {}

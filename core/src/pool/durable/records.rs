@@ -87,7 +87,7 @@ impl Job {
         }
         let known = self.known(name, kind)?;
         if known.is_none() {
-            self.check_room(name, 0)?;
+            self.check_total_size(name, 0)?;
         }
         Ok(known)
     }
@@ -106,7 +106,7 @@ impl Job {
     }
 
     /// Refuses a new checkpoint above the limits of a task.
-    pub(super) fn check_room(&self, name: &str, size: usize) -> Result<()> {
+    pub(super) fn check_total_size(&self, name: &str, size: usize) -> Result<()> {
         self.excess(name, size).map_or(Ok(()), |excess| {
             Err(self.lasting(ErrorKind::Invalid, name, &format!("is refused: {excess}")))
         })

@@ -75,7 +75,7 @@ impl Task {
 
 impl Runner {
     /// The outcome of a handler, given the signals and messages that it has not taken.
-    pub(super) async fn with_late_news(&self, run: &Run, mut outcome: Outcome) -> Outcome {
+    pub(super) async fn with_late_updates(&self, run: &Run, mut outcome: Outcome) -> Outcome {
         if matches!(outcome, Outcome::Done(_)) && !run.durable.mailboxes.lock().is_empty() {
             outcome = self.close_mailboxes(run).await.unwrap_or(outcome);
         }
@@ -92,7 +92,7 @@ impl Runner {
     /// A task that begins again takes along the signals that it has not taken: their senders were told that they are stored.
     #[boxed]
     async fn with_signals(&self, run: &Run, restart: Restart) -> Outcome {
-        if self.read_news(run).await.is_err() {
+        if self.read_updates(run).await.is_err() {
             return Outcome::Postponed(0);
         }
         let has_children = run.journal().unfinished_children().next().is_some();
@@ -109,15 +109,15 @@ impl Runner {
         if let Some(name) = journal.background_signal() {
             tracing::warn!(?id, kind = ?spec.kind, ?name, "a task begins again without a signal that a parallel wait has taken");
         }
-        let (mut signals, news) = journal.untaken_signals();
+        let (mut signals, updates) = journal.untaken_signals();
         renumber(&mut signals);
-        Outcome::Again(Restart { news, signals, ..restart })
+        Outcome::Again(Restart { updates, signals, ..restart })
     }
 
     /// The senders of these signals were told that they are stored.
     async fn warn_of_untaken_signals(&self, run: &Run) {
-        if run.durable.wakers.news.notified().now_or_never().is_some() {
-            drop(self.read_news(run).await);
+        if run.durable.wakers.updates.notified().now_or_never().is_some() {
+            drop(self.read_updates(run).await);
         }
         let (signals, _) = run.journal().untaken_signals();
         for (name, _) in signals {

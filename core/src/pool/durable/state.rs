@@ -15,7 +15,7 @@ use tokio::sync::Semaphore;
 use tokio::sync::{Notify, oneshot, watch};
 
 use super::crashes::CrashState;
-use super::exact_replay::RuleFacts;
+use super::exact_replay::RuleInputs;
 use super::journal_cache::JournalCache;
 use crate::pool::worker::run::Run;
 
@@ -33,7 +33,7 @@ pub(crate) struct RunState {
     /// The mailboxes that its handler has read, by name.
     pub(super) mailboxes: Mutex<BTreeMap<SmolStr, MailboxCursor>>,
     /// What tells each completed call of its turn. The call drops the inner sender when it has taken its end.
-    pub(super) turns: Mutex<BTreeMap<CallId, oneshot::Sender<oneshot::Sender<Infallible>>>>,
+    pub(super) deliveries: Mutex<BTreeMap<CallId, oneshot::Sender<oneshot::Sender<Infallible>>>>,
     /// Held while events are on their way to the engine.
     pub(super) event_writer: tokio::sync::Mutex<()>,
     /// From when on a draining run begins steps again, because a function has not ended.
@@ -44,15 +44,15 @@ pub(crate) struct RunState {
     /// Set when the task has started that follows its waits.
     pub(super) is_followed: OnceLock<()>,
     pub(super) crash: CrashState,
-    pub(super) rule_facts: RuleFacts,
+    pub(super) rule_inputs: RuleInputs,
 }
 
 /// What the durable functions of one worker share.
 pub(crate) struct WorkerState {
-    /// The free memory for handlers that wait without a place, in bytes.
+    /// The free memory for handlers that wait without a permit, in bytes.
     pub(super) waiting_handlers: Semaphore,
-    /// The handlers that want their places back.
-    pub(super) line_for_places: tokio::sync::Mutex<()>,
+    /// The handlers that want their permits back.
+    pub(super) line_for_permits: tokio::sync::Mutex<()>,
     pub(super) rounds: watch::Sender<Rounds>,
     /// By the number of the part.
     pub(super) journals: Mutex<BTreeMap<usize, JournalCache>>,
@@ -62,7 +62,7 @@ impl Default for WorkerState {
     fn default() -> Self {
         Self {
             waiting_handlers: Semaphore::new(WAITING_HANDLERS_BYTES),
-            line_for_places: tokio::sync::Mutex::default(),
+            line_for_permits: tokio::sync::Mutex::default(),
             rounds: watch::Sender::default(),
             journals: Mutex::default(),
         }
@@ -110,8 +110,8 @@ pub(super) struct MailboxCursor {
 /// What wakes the tasks that follow the journal of a run.
 #[derive(Default)]
 pub(super) struct Wakers {
-    /// The engine has news about its checkpoints.
-    pub(super) news: Notify,
+    /// The engine has updates about its checkpoints.
+    pub(super) updates: Notify,
     /// A wait of its handler may be over.
     pub(super) outcomes: Notify,
     /// Its handler may have become idle.
@@ -120,9 +120,9 @@ pub(super) struct Wakers {
     pub(super) work: Notify,
     /// A call has begun, ended or got its outcome.
     pub(super) order: Notify,
-    /// Its handler may need its place again, or not any more.
-    pub(super) place: Notify,
-    /// It has its place again.
+    /// Its handler may need its permit again, or not any more.
+    pub(super) permit: Notify,
+    /// It has its permit again.
     pub(super) placed: Notify,
     /// Its claim ends before its handler does.
     pub(super) release: Notify,
@@ -135,6 +135,6 @@ impl Wakers {
     pub(super) fn changed(&self) {
         self.idleness.notify_one();
         self.order.notify_one();
-        self.place.notify_one();
+        self.permit.notify_one();
     }
 }

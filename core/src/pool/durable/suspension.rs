@@ -57,7 +57,7 @@ impl Run {
         journal.returned();
         if self.durable.is_followed.get().is_some() {
             self.durable.wakers.outcomes.notify_waiters();
-            self.durable.turns.lock().clear();
+            self.durable.deliveries.lock().clear();
         }
         journal.is_working() && journal.suspension().is_none()
     }
@@ -168,7 +168,7 @@ impl Job {
     /// Reads the checkpoints that have got their outcomes from outside.
     #[boxed]
     pub(super) async fn refresh(&self) -> Result<()> {
-        self.insist(|| self.runner.read_news(&self.run)).await?;
+        self.insist(|| self.runner.read_updates(&self.run)).await?;
         self.run.durable.wakers.outcomes.notify_waiters();
         Ok(())
     }
@@ -180,19 +180,19 @@ impl Job {
 
     #[boxed]
     async fn follow_calls(self) {
-        let follow_news = async {
+        let follow_updates = async {
             loop {
-                self.run.durable.wakers.news.notified().await;
-                // After a failure the run has not seen the news, so the engine does not let its task wait.
+                self.run.durable.wakers.updates.notified().await;
+                // After a failure the run has not seen the updates, so the engine does not let its task wait.
                 drop(self.refresh().await);
             }
         };
         tokio::select! {
             biased;
             () = self.cancelled() => {}
-            () = follow_news => {}
+            () = follow_updates => {}
             never = self.deliver_in_order() => match never {},
-            never = self.lend_place_while_idle() => match never {},
+            never = self.lend_permit_while_idle() => match never {},
             () = self.suspend_when_idle() => {}
         }
     }

@@ -6,8 +6,8 @@ use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_model::map::value::Deadline;
-use ponos_pool_model::pool::activity::Place;
-use ponos_pool_model::pool::inspect::attempts::{Failure, place_part, with_errors};
+use ponos_pool_model::pool::activity::Location;
+use ponos_pool_model::pool::inspect::attempts::{Failure, location_part, with_errors};
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::{self, Member, Process, State};
 use ponos_pool_model::pool::wire::Wire;
@@ -67,25 +67,26 @@ pub struct Attempt {
 
 impl Shared {
     /// Where the starts of a task have run, as far as that is known.
-    async fn places(
+    async fn locations(
         &self,
         task: &records::Task,
         failures: &[(Failure, Option<Bytes>)],
-    ) -> Result<BTreeMap<u32, Place>> {
+    ) -> Result<BTreeMap<u32, Location>> {
         let failed = failures.iter().map(|(failure, _)| (failure.number, failure.worker));
         let starts: Vec<_> = failed.chain([(task.head.starts, task.head.worker)]).collect();
         let members: Vec<_> = starts.iter().map(|(_, worker)| keys::member(*worker)).collect();
         let crashes: Vec<_> =
-            starts.iter().map(|(start, _)| keys::parts(task).then(place_part(*start))).collect();
-        let mut places = BTreeMap::new();
+            starts.iter().map(|(start, _)| keys::parts(task).then(location_part(*start))).collect();
+        let mut locations = BTreeMap::new();
         for ((start, _), member) in starts.iter().zip(self.get(&members).await?) {
             if let Some(Process { host, pid, .. }) = member.and_then(Member::decode).and_then(|it| it.process)
             {
-                places.insert(*start, Place { host, pid });
+                locations.insert(*start, Location { host, pid });
             }
         }
-        places.extend(self.get(&crashes).await?.into_iter().flatten().filter_map(<(u32, Place)>::decode));
-        Ok(places)
+        locations
+            .extend(self.get(&crashes).await?.into_iter().flatten().filter_map(<(u32, Location)>::decode));
+        Ok(locations)
     }
 }
 
@@ -106,9 +107,9 @@ impl Task {
             };
             let failures = with_errors(parts.pop().flatten(), parts.pop().flatten());
             let is_listed = failures.last().is_some_and(|(failure, _)| failure.fence >= head.fence);
-            let places = self.shared.places(&task, &failures).await?;
-            let host = |start: u32| places.get(&start).map(|place| place.host.to_string());
-            let pid = |start: u32| places.get(&start).map_or(0, |place| place.pid);
+            let locations = self.shared.locations(&task, &failures).await?;
+            let host = |start: u32| locations.get(&start).map(|location| location.host.to_string());
+            let pid = |start: u32| locations.get(&start).map_or(0, |location| location.pid);
             let failed = failures.into_iter().map(|(failure, error)| Attempt {
                 host: host(failure.number),
                 pid: pid(failure.number),

@@ -43,8 +43,8 @@ impl Pool {
     /// ```
     #[boxed]
     pub async fn backlog(&self) -> Result<Vec<Backlog>> {
-        if let Some(whole) = self.parts() {
-            return whole.backlog().await.map_err(|error| error.at("pool.backlog", self.name()));
+        if let Some(parted) = self.parts() {
+            return parted.backlog().await.map_err(|error| error.at("pool.backlog", self.name()));
         }
         let (now, mut classes) = (self.shared.engine.now(), BTreeMap::new());
         let read = async {

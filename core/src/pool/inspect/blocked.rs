@@ -6,7 +6,7 @@ use std::time::Duration;
 use ponos_macros::boxed;
 use ponos_model::error::{Result, quoted};
 use ponos_model::why::{WaitCause, Why};
-use ponos_pool_model::pool::inspect::why::{Facts, LimitFacts, why};
+use ponos_pool_model::pool::inspect::why::{LimitStatus, WaitContext, why};
 use ponos_pool_model::pool::keys::{self, Class, Key};
 use ponos_pool_model::pool::records::{Line, State, Task};
 use ponos_pool_model::pool::wire::Wire;
@@ -37,7 +37,7 @@ const DETAILS: usize = 16;
 const NOTICEABLE: u64 = 1_000;
 
 /// Whether the answer about a task needs its checkpoints or its error.
-const fn needs_own_facts(task: &Task) -> bool {
+const fn needs_own_context(task: &Task) -> bool {
     matches!(task.head.state, State::Waiting | State::Parked | State::Retrying | State::Dead)
 }
 
@@ -55,29 +55,29 @@ fn ask_about(task: &Task) -> String {
 
 /// Answers for many tasks from one reading of their surroundings.
 struct Judge {
-    facts: Facts,
+    context: WaitContext,
     /// Those that are set.
-    limits: BTreeMap<Key, LimitFacts>,
+    limits: BTreeMap<Key, LimitStatus>,
     /// By a class and the limits that are set. Thousands of tenants may have the same answer.
     known: BTreeMap<(Key, Vec<Key>), Why>,
 }
 
 impl Judge {
     fn why(&mut self, task: &Task, holder: Option<&Task>) -> Why {
-        self.facts.blocker = holder.map(|holder| (holder.clone(), self.why(holder, None)));
+        self.context.blocker = holder.map(|holder| (holder.clone(), self.why(holder, None)));
         let mut names = limit_names(task);
         names.retain(|name| self.limits.contains_key(name));
-        self.facts.limits = names.iter().map(|name| self.limits[name].clone()).collect();
+        self.context.limits = names.iter().map(|name| self.limits[name].clone()).collect();
         match task.head.state {
             State::Ready => {
                 let answer = self.known.entry((Class::key_of(task), names));
-                answer.or_insert_with(|| why(task, &self.facts)).clone()
+                answer.or_insert_with(|| why(task, &self.context)).clone()
             }
             State::Blocked => Why::new(WaitCause::Predecessor, "it follows other tasks", ask_about(task)),
             State::InLine if holder.is_none() => {
                 Why::new(WaitCause::Key, "earlier tasks of its key have not ended", ask_about(task))
             }
-            _ => why(task, &self.facts),
+            _ => why(task, &self.context),
         }
     }
 }
@@ -86,22 +86,22 @@ impl Shared {
     /// The cohorts of a census by kind, tenant and cause; those that have waited longest are first.
     #[boxed]
     pub(super) async fn blocked(&self, census: Census) -> Result<Vec<BlockedTasks>> {
-        let Census { facts, mut cohorts, .. } = census;
+        let Census { context, mut cohorts, .. } = census;
         cohorts.sort_by_key(|cohort| std::cmp::Reverse(cohort.wait));
         let oldest: Vec<Task> = cohorts.iter().map(|cohort| cohort.oldest.clone()).collect();
         let (oldest, holders) = tokio::try_join!(biased; self.with_groups(&oldest), self.holders(&oldest))?;
         let names: BTreeSet<Key> = oldest.iter().chain(holders.values()).flat_map(limit_names).collect();
-        let limits = self.limit_facts(names.into_iter().collect()).await?.into_iter();
+        let limits = self.read_limits(names.into_iter().collect()).await?.into_iter();
         let limits = limits.filter(|limit| limit.paused || limit.bounds.is_some());
         let limits = limits.map(|limit| (limit.name.clone(), limit)).collect();
-        let mut judge = Judge { facts, limits, known: BTreeMap::new() };
+        let mut judge = Judge { context, limits, known: BTreeMap::new() };
         let mut blocked: Vec<BlockedTasks> = Vec::new();
-        let mut places = BTreeMap::new();
+        let mut positions = BTreeMap::new();
         let mut details = DETAILS;
         for (Cohort { wait, tasks, .. }, task) in cohorts.into_iter().zip(oldest) {
             let holder = (task.head.state == State::InLine).then(|| holders.get(&keys::line(&task.spec)));
             let why = match holder.flatten() {
-                Some(holder) if needs_own_facts(holder) => {
+                Some(holder) if needs_own_context(holder) => {
                     let is_affordable = details > 0 && wait >= NOTICEABLE;
                     details -= usize::from(is_affordable);
                     let own = if is_affordable { Some(self.why(&task).await?) } else { None };
@@ -110,9 +110,10 @@ impl Shared {
                 holder => judge.why(&task, holder),
             };
             let Task { id, spec, .. } = task;
-            let place =
-                *places.entry((spec.kind.clone(), spec.tenant.clone(), why.cause)).or_insert(blocked.len());
-            match blocked.get_mut(place) {
+            let position = *positions
+                .entry((spec.kind.clone(), spec.tenant.clone(), why.cause))
+                .or_insert(blocked.len());
+            match blocked.get_mut(position) {
                 Some(older) => older.tasks += tasks,
                 None => blocked.push(BlockedTasks {
                     kind: spec.kind.into(),

@@ -13,7 +13,7 @@ use ponos_pool_model::pool::TaskId;
 use ponos_pool_model::pool::activity::Notes;
 use ponos_pool_model::pool::inspect::load::{Holders, Judged};
 use ponos_pool_model::pool::inspect::oldest::OldestSearch;
-use ponos_pool_model::pool::inspect::why::Facts;
+use ponos_pool_model::pool::inspect::why::WaitContext;
 use ponos_pool_model::pool::keys::{self, Class, Fields, Key};
 use ponos_pool_model::pool::records::{Queue, State, Task};
 use ponos_pool_model::pool::task::is_shadow;
@@ -55,7 +55,7 @@ pub(crate) struct Cohort {
 #[derive(Default)]
 pub(crate) struct Census {
     /// The workers, the notes and the load.
-    pub(crate) facts: Facts,
+    pub(crate) context: WaitContext,
     pub(crate) cohorts: Vec<Cohort>,
     /// The runs of each kind.
     pub(crate) runs: BTreeMap<SmolStr, Holders>,
@@ -104,15 +104,15 @@ impl Shared {
             .unwrap_or_default())
     }
 
-    /// The facts that are the same for all tasks, but for the load.
-    pub(super) async fn surroundings(&self) -> Result<Facts> {
+    /// What is the same for all tasks, but for the load.
+    pub(super) async fn surroundings(&self) -> Result<WaitContext> {
         let oldest = self.oldest_living_beat();
         let (members, mut notes) = tokio::try_join!(biased; self.members(), self.notes())?;
         let (workers, silent): (Vec<_>, _) = members.into_iter().partition(|worker| worker.beat >= oldest);
         let now = self.engine.now();
         let activities = workers.iter().filter_map(|worker| worker.member.activity.as_ref());
         notes.learn(activities.flat_map(|activity| &activity.kinds), now);
-        Ok(Facts { now, workers, silent, notes, ..Facts::default() })
+        Ok(WaitContext { now, workers, silent, notes, ..WaitContext::default() })
     }
 
     #[boxed]
@@ -136,16 +136,16 @@ impl Shared {
         // The workers are read last, so that one which has just joined is among them.
         let running = self.read_state(State::Running).await?;
         let mut census =
-            Census { facts: self.surroundings().await?, unexamined: running.unread, ..Census::default() };
+            Census { context: self.surroundings().await?, unexamined: running.unread, ..Census::default() };
         let mut orphans = Vec::new();
         for task in running.tasks {
-            let facts = &census.facts;
-            let Some(worker) = facts.worker(task.head.worker) else {
+            let context = &census.context;
+            let Some(worker) = context.worker(task.head.worker) else {
                 orphans.extend((!is_shadow(&task.id)).then_some(task));
                 continue;
             };
-            let run = Judged::new(&task, &worker.member, &facts.notes, facts.now);
-            census.facts.load.add(&task, &run);
+            let run = Judged::new(&task, &worker.member, &context.notes, context.now);
+            census.context.load.add(&task, &run);
             if !task.is_resident() && !is_shadow(&task.id) {
                 census.runs.entry(task.spec.kind).or_default().add(&run);
             }

@@ -78,8 +78,8 @@ impl Pool {
     #[boxed]
     pub async fn error_groups(&self, filter: &TaskFilter) -> Result<Vec<ErrorGroup>> {
         let groups = async {
-            if let Some(whole) = self.parts() {
-                return whole.error_groups(filter).await;
+            if let Some(parted) = self.parts() {
+                return parted.error_groups(filter).await;
             }
             drop(self.shared.enter()?);
             let filter = TaskFilter { cursor: None, scan: None, ..filter.clone() };

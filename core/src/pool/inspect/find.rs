@@ -56,8 +56,8 @@ impl Pool {
     #[boxed]
     pub async fn find(&self, filter: &TaskFilter, most: usize) -> Result<TaskPage> {
         let found = async {
-            if let Some(whole) = self.parts() {
-                return whole.find(filter, most).await;
+            if let Some(parted) = self.parts() {
+                return parted.find(filter, most).await;
             }
             drop(self.shared.enter()?);
             let (mut scan, mut found) =
@@ -87,8 +87,8 @@ impl Pool {
     #[boxed]
     pub async fn events(&self, cursor: Option<&str>, wait: Duration) -> Result<TaskPage> {
         let found = async {
-            if let Some(whole) = self.parts() {
-                return whole.events(cursor, wait).await;
+            if let Some(parted) = self.parts() {
+                return parted.events(cursor, wait).await;
             }
             drop(self.shared.enter()?);
             let mut stamp = match cursor.filter(|cursor| !cursor.is_empty()) {

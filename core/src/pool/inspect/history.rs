@@ -74,8 +74,8 @@ impl Pool {
     #[boxed]
     pub async fn history(&self) -> Result<Vec<PoolSample>> {
         let history = async {
-            if let Some(whole) = self.parts() {
-                return whole.history().await;
+            if let Some(parted) = self.parts() {
+                return parted.history().await;
             }
             let _pass = self.shared.enter()?;
             let notes = self.shared.notes().await?;

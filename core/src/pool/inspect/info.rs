@@ -177,8 +177,8 @@ impl Pool {
     #[boxed]
     pub async fn tasks(&self, state: TaskState, most: usize) -> Result<Vec<(Task, TaskInfo)>> {
         let found = async {
-            if let Some(whole) = self.parts() {
-                return whole.tasks(state, most).await;
+            if let Some(parted) = self.parts() {
+                return parted.tasks(state, most).await;
             }
             let _pass = self.shared.enter()?;
             self.with_infos(self.shared.first_tasks(state, most).await?).await

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::control::limit::Limit;
-use ponos_pool_model::pool::inspect::why::LimitFacts;
+use ponos_pool_model::pool::inspect::why::LimitStatus;
 use ponos_pool_model::pool::keys;
 use ponos_pool_model::pool::records::Account;
 use ponos_pool_model::pool::store::Table;
@@ -50,22 +50,22 @@ impl Pool {
     #[boxed]
     pub async fn limits(&self) -> Result<Vec<LimitInfo>> {
         let limits = async {
-            if let Some(whole) = self.parts() {
-                return whole.limits().await;
+            if let Some(parted) = self.parts() {
+                return parted.limits().await;
             }
             let (_pass, pause) = (self.shared.enter()?, keys::pause(""));
             let name = |(row, _): (Bytes, Bytes)| Whose::of_key(row.strip_prefix(&pause[..]).unwrap_or(&row));
             let names: BTreeSet<Whose> =
                 self.shared.table(Table::Limits).await?.into_iter().filter_map(name).collect();
-            let facts = self.shared.limit_facts(names.iter().map(Whose::key).collect()).await?;
-            let info = |(whose, LimitFacts { limit, paused, account, .. })| LimitInfo {
+            let context = self.shared.read_limits(names.iter().map(Whose::key).collect()).await?;
+            let info = |(whose, LimitStatus { limit, paused, account, .. })| LimitInfo {
                 whose,
                 limit,
                 paused,
                 waiting: account.waiting,
                 running: account.running,
             };
-            Ok(names.into_iter().zip(facts).map(info).collect())
+            Ok(names.into_iter().zip(context).map(info).collect())
         };
         limits.await.map_err(|error: Error| error.at("pool.limits", self.name()))
     }
@@ -76,8 +76,8 @@ impl Pool {
     #[boxed]
     pub async fn counts(&self) -> Result<Vec<Count>> {
         let counts = async {
-            if let Some(whole) = self.parts() {
-                return whole.counts().await;
+            if let Some(parted) = self.parts() {
+                return parted.counts().await;
             }
             let _pass = self.shared.enter()?;
             let count = |(key, account): (Bytes, Bytes)| {

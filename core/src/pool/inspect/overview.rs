@@ -183,7 +183,7 @@ impl Shared {
                 kind.oldest_task = Some(oldest.id.to_string());
             }
         }
-        let activities = census.facts.workers.iter().filter_map(|worker| worker.member.activity.as_ref());
+        let activities = census.context.workers.iter().filter_map(|worker| worker.member.activity.as_ref());
         let mut latest = BTreeMap::<_, (u64, u64)>::new();
         for reported in activities.flat_map(|activity| &activity.kinds) {
             let (failures, runs) = latest.entry(&reported.kind).or_default();
@@ -208,8 +208,8 @@ impl Pool {
     #[boxed]
     pub async fn info(&self) -> Result<PoolInfo> {
         let info = async {
-            if let Some(whole) = self.parts() {
-                return whole.info().await;
+            if let Some(parted) = self.parts() {
+                return parted.info().await;
             }
             let (_pass, shared) = (self.shared.enter()?, &self.shared);
             let pause = [keys::pause(keys::POOL)];

@@ -1,4 +1,4 @@
-//! Reads the facts from which `model/pool/why.rs` says why a task waits.
+//! Reads the context from which `model/pool/why.rs` says why a task waits.
 
 use ponos_handler::first_line;
 use ponos_macros::boxed;
@@ -6,7 +6,7 @@ use ponos_model::error::{Error, Result, excerpt, quoted};
 use ponos_model::why::{WaitCause, Why};
 use ponos_pool_model::pool::checkpoint::Checkpoint;
 use ponos_pool_model::pool::durable::journal::Journal;
-use ponos_pool_model::pool::inspect::why::{Facts, deadlock, why};
+use ponos_pool_model::pool::inspect::why::{WaitContext, deadlock, why};
 use ponos_pool_model::pool::keys::{Fields, part};
 use ponos_pool_model::pool::records::{self, Inbox, Line, Spec, State};
 use ponos_pool_model::pool::task::Options;
@@ -42,25 +42,25 @@ impl Shared {
             return Ok(deadlock(task));
         }
         let task = &self.with_groups(std::slice::from_ref(task)).await?.swap_remove(0);
-        let mut facts = self.facts(task).await?;
+        let mut context = self.context(task).await?;
         let path = &[path, std::slice::from_ref(&task.id)].concat();
-        facts.blocker = match task.head.state {
+        context.blocker = match task.head.state {
             State::InLine => self.holder(&task.spec, path).await?,
             State::Blocked => self.first_predecessor(task, path).await?,
-            State::Waiting if path.len() < DEPTH => self.awaited_child(&facts.pending, path).await?,
+            State::Waiting if path.len() < DEPTH => self.awaited_child(&context.pending, path).await?,
             _ => None,
         };
-        self.with_load(task, facts).await
+        self.with_load(task, context).await
     }
 
     /// The running tasks are read only if they are what it waits for.
-    async fn with_load(&self, task: &records::Task, mut facts: Facts) -> Result<Why> {
-        let answer = why(task, &facts);
+    async fn with_load(&self, task: &records::Task, mut context: WaitContext) -> Result<Why> {
+        let answer = why(task, &context);
         if !matches!(answer.cause, WaitCause::RunningLimit | WaitCause::Busy) {
             return Ok(answer);
         }
-        facts.load = self.census_of_runs().await?.facts.load;
-        Ok(why(task, &facts))
+        context.load = self.census_of_runs().await?.context.load;
+        Ok(why(task, &context))
     }
 
     /// A child that has not ended. A parked one comes first, because only an operator can end that wait.
@@ -80,24 +80,24 @@ impl Shared {
 
     /// Adds what the checkpoints of a suspended task, or of one that was given up, say.
     #[boxed]
-    async fn with_checkpoints(&self, task: &records::Task, mut facts: Facts) -> Result<Facts> {
+    async fn with_checkpoints(&self, task: &records::Task, mut context: WaitContext) -> Result<WaitContext> {
         if task.head.state == State::Waiting {
             let snapshot = self.snapshot(task).await?;
             let all =
                 snapshot.checkpoints.iter().map(|(name, stored)| (name.clone(), stored.checkpoint.clone()));
             // A wait that an earlier run has left behind may have a time before that of the task.
-            facts.pending = all
+            context.pending = all
                 .filter(|(_, checkpoint)| checkpoint.is_pending() && checkpoint.due >= task.head.at)
                 .collect();
-            facts.pending.sort_by_key(|(_, checkpoint)| checkpoint.order);
+            context.pending.sort_by_key(|(_, checkpoint)| checkpoint.order);
             let (untaken, _) = Journal::new(snapshot).untaken_signals();
-            facts.untaken_signals = untaken.into_iter().map(|(name, _)| name).collect();
+            context.untaken_signals = untaken.into_iter().map(|(name, _)| name).collect();
         } else if matches!(task.head.state, State::Dead | State::Parked) {
-            facts.advice = self.advice_against_retry(task).await?;
-            facts.suspect_signals = self.diagnose(task).await?.suspect_signals();
-            facts.live_children = self.live_children(task).await?;
+            context.advice = self.advice_against_retry(task).await?;
+            context.suspect_signals = self.diagnose(task).await?.suspect_signals();
+            context.live_children = self.live_children(task).await?;
         }
-        Ok(facts)
+        Ok(context)
     }
 
     /// How many messages a resident has not processed.
@@ -109,17 +109,17 @@ impl Shared {
         Ok(inbox.and_then(Inbox::decode).map_or(0, |inbox| inbox.next.saturating_sub(inbox.first)))
     }
 
-    /// All facts but the blocker.
+    /// The context without the blocker.
     #[boxed]
-    async fn facts(&self, task: &records::Task) -> Result<Facts> {
+    async fn context(&self, task: &records::Task) -> Result<WaitContext> {
         let (records::Task { head, spec, .. }, entry) = (task, keys::entry(task));
         let mut names =
             vec![keys::POOL.to_vec(), keys::kind_limit(&*spec.kind), keys::tenant_limit(&*spec.tenant)];
         names.extend(keys::key_limit_of(task));
         let error = self.last_error(task).await?.map(|error| excerpt(first_line(&error)));
         let is_queued = matches!(head.state, State::Ready | State::InLine | State::Held);
-        let facts = Facts {
-            limits: self.with_other_parts(self.limit_facts(names).await?).await?,
+        let context = WaitContext {
+            limits: self.with_other_parts(self.read_limits(names).await?).await?,
             ahead: if is_queued { self.count(keys::queue_of(&entry), &entry).await? } else { 0 },
             failure: if head.state == State::Retrying {
                 error.unwrap_or_default()
@@ -129,7 +129,7 @@ impl Shared {
             messages: self.unprocessed(task).await?,
             ..self.surroundings().await?
         };
-        self.with_checkpoints(task, facts).await
+        self.with_checkpoints(task, context).await
     }
 
     /// The task that has taken a key last, if it still holds it.
@@ -219,8 +219,8 @@ impl Pool {
     #[boxed]
     pub async fn why_key(&self, key: &str) -> Result<Why> {
         let why = async {
-            if let Some(whole) = self.parts() {
-                return whole.why_key(key).await;
+            if let Some(parted) = self.parts() {
+                return parted.why_key(key).await;
             }
             let _pass = self.shared.enter()?;
             check_name("key", key)?;

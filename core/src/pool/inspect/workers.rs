@@ -4,7 +4,7 @@ use futures_util::future::try_join_all;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_model::map::value::Deadline;
-use ponos_pool_model::pool::inspect::why::WorkerFacts;
+use ponos_pool_model::pool::inspect::why::WorkerStatus;
 use ponos_pool_model::pool::store::Table;
 use ponos_pool_model::pool::worker::routes;
 
@@ -50,8 +50,8 @@ impl Pool {
     #[boxed]
     pub async fn workers(&self) -> Result<Vec<WorkerInfo>> {
         let workers = async {
-            if let Some(whole) = self.parts() {
-                return whole.workers().await;
+            if let Some(parted) = self.parts() {
+                return parted.workers().await;
             }
             let _pass = self.shared.enter()?;
             let (workers, routes) =
@@ -61,7 +61,7 @@ impl Pool {
                 try_join_all(workers.iter().map(|worker| self.shared.count_claims(worker.id))).await?;
             for (worker, running) in workers.into_iter().zip(claims) {
                 let blocked_since = worker.blocked_since().and_then(Deadline::new);
-                let WorkerFacts { id, member, draining, .. } = worker;
+                let WorkerStatus { id, member, draining, .. } = worker;
                 let process = member.process.unwrap_or_default();
                 infos.push(WorkerInfo {
                     id: self.shared.role.public_id(id),

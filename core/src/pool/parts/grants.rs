@@ -14,7 +14,7 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_model::parts::Part;
 use ponos_pool_model::pool::command::Command;
-use ponos_pool_model::pool::inspect::why::LimitFacts;
+use ponos_pool_model::pool::inspect::why::LimitStatus;
 use ponos_pool_model::pool::keys::{self, Key};
 use ponos_pool_model::pool::parts::balance::{Reading, Survey, Writes};
 use ponos_pool_model::pool::parts::grant::Demand;
@@ -22,8 +22,8 @@ use ponos_pool_model::pool::records::{Account, Spec};
 use ponos_pool_model::pool::store::Table;
 use ponos_pool_model::pool::wire::Wire;
 
-use super::{Parts, SLOW_PART, Whole};
-use crate::pool::shared::patience::with_room;
+use super::{PartedPool, Parts, SLOW_PART};
+use crate::pool::shared::patience::with_capacity;
 use crate::pool::{NewTasks, Pool, Shared};
 
 /// A transfer takes two rounds, and a new limit three. The others are for writes that another client has got ahead of.
@@ -35,8 +35,8 @@ const MIN_WRITE_DELAY: Duration = Duration::from_millis(4);
 /// The wait for the parts grows by this factor while the caller's own is slow too.
 const SLOW_PART_FACTOR: u32 = 4;
 
-/// A caller gives up after others have taken the room that it has made this many times.
-const MAX_ROOM_ATTEMPTS: usize = 16;
+/// A caller gives up after others have taken the capacity that it has made this many times.
+const MAX_CAPACITY_ATTEMPTS: usize = 16;
 
 impl Shared {
     async fn readings(&self, names: &[Key]) -> Result<Vec<Reading>> {
@@ -52,11 +52,11 @@ impl Shared {
         Ok(accounts.into_iter().zip(records.chunks(2)).map(reading).collect())
     }
 
-    /// Gets room for the tasks of a schedule from the other parts, if this is a part that lacks it.
+    /// Gets capacity for the tasks of a schedule from the other parts, if this is a part that lacks it.
     #[boxed]
-    pub(crate) async fn make_room(&self, spec: &Spec, tasks: usize) -> Result<()> {
+    pub(crate) async fn make_capacity(&self, spec: &Spec, tasks: usize) -> Result<()> {
         let Some((own, parts)) = self.role.as_part().filter(|_| tasks > 0) else { return Ok(()) };
-        let mut limits = self.limit_facts(parts.limits_of(spec)).await?;
+        let mut limits = self.read_limits(parts.limits_of(spec)).await?;
         limits.retain(|limit| {
             limit.bounds.as_ref().is_some_and(|bounds| limit.account.waiting + tasks as u64 > bounds.waiting)
         });
@@ -68,7 +68,7 @@ impl Shared {
 
     /// Adds the tasks that the same limits count in the other parts.
     #[boxed]
-    pub(crate) async fn with_other_parts(&self, mut limits: Vec<LimitFacts>) -> Result<Vec<LimitFacts>> {
+    pub(crate) async fn with_other_parts(&self, mut limits: Vec<LimitStatus>) -> Result<Vec<LimitStatus>> {
         let Some((own, parts)) = self.role.as_part() else { return Ok(limits) };
         for limit in limits.iter_mut().filter(|limit| limit.bounds.is_some() && parts.is_divided(&limit.name))
         {
@@ -143,7 +143,7 @@ impl Parts {
         arriving: usize,
         weights: &BTreeMap<Key, u64>,
     ) -> Result<Balanced> {
-        let mut outcome = Balanced { has_room: true, has_changed_own: false };
+        let mut outcome = Balanced { has_capacity: true, has_changed_own: false };
         for _ in 0..MAX_ROUNDS {
             let mut writes = Writes::new();
             for mut survey in self.survey_from(own, &std::mem::take(&mut names)).await? {
@@ -151,7 +151,7 @@ impl Parts {
                     reading.arriving = arriving as u64;
                     reading.weight = weights.get(&survey.name[..]).copied();
                 }
-                outcome.has_room &= survey.has_room();
+                outcome.has_capacity &= survey.has_capacity();
                 let next = survey.balance();
                 names.extend((!next.is_empty()).then(|| survey.name.to_vec()));
                 writes.extend(next);
@@ -178,18 +178,18 @@ impl Parts {
 /// The outcome of [`Parts::balance`].
 pub(crate) struct Balanced {
     /// Whether the whole limits let the arriving tasks wait.
-    has_room: bool,
+    has_capacity: bool,
     pub(crate) has_changed_own: bool,
 }
 
 impl Pool {
-    /// Repeats `add` while a limit refuses these tasks, for as long as they may wait for room.
-    pub(crate) async fn with_room<T, F: Future<Output = Result<T>>>(
+    /// Repeats `add` while a limit refuses these tasks, for as long as they may wait for capacity.
+    pub(crate) async fn with_capacity<T, F: Future<Output = Result<T>>>(
         &self,
         new: &NewTasks,
         add: impl Fn() -> F,
     ) -> Result<T> {
-        with_room(new.options.wait_for_room, || async {
+        with_capacity(new.options.wait_for_room, || async {
             let mut attempts = 0;
             let mut alone = None;
             loop {
@@ -197,25 +197,26 @@ impl Pool {
                     Err(error) if error.kind() == ErrorKind::Limited => error,
                     added => return added,
                 };
-                let Some((own, parts)) = self.shared.role.as_part().filter(|_| attempts < MAX_ROOM_ATTEMPTS)
+                let Some((own, parts)) =
+                    self.shared.role.as_part().filter(|_| attempts < MAX_CAPACITY_ATTEMPTS)
                 else {
                     return Err(refusal);
                 };
                 attempts += 1;
                 if alone.is_none() {
                     // A caller before it may have made room, so it first tries again.
-                    alone = Some(parts.making_room.clone().lock_owned().await);
+                    alone = Some(parts.making_capacity.clone().lock_owned().await);
                     continue;
                 }
                 let limits = parts.limits_of(&self.template(new, false).spec);
                 let balanced = parts.balance(own, limits, new.payloads.len(), &BTreeMap::new()).await;
                 let balanced = balanced.map_err(|error| error.with_maybe_applied(refusal.maybe_applied()))?;
-                if !balanced.has_room {
+                if !balanced.has_capacity {
                     return Err(refusal);
                 }
                 if !balanced.has_changed_own {
                     // Most likely a limit of this part alone is full, and one more attempt shows that.
-                    attempts = MAX_ROOM_ATTEMPTS;
+                    attempts = MAX_CAPACITY_ATTEMPTS;
                 }
             }
         })
@@ -223,7 +224,7 @@ impl Pool {
     }
 }
 
-impl Whole<'_> {
+impl PartedPool<'_> {
     /// Sets a limit. The same one again needs no write, so programs that set theirs can start while a shard is down.
     #[boxed]
     pub(crate) async fn limit(&self, name: Key, limit: Bytes) -> Result<()> {

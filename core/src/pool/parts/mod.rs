@@ -24,27 +24,27 @@ use super::shared::role::{Parts, Role, SLOW_PART};
 
 /// A handle of a pool that has parts.
 #[derive(Clone, Copy)]
-pub(super) struct Whole<'a> {
+pub(super) struct PartedPool<'a> {
     pool: &'a Pool,
     parts: &'a Parts,
 }
 
 impl Pool {
-    pub(super) fn parts(&self) -> Option<Whole<'_>> {
-        let Role::Whole(parts) = &self.shared.role else { return None };
-        Some(Whole { pool: self, parts })
+    pub(super) fn parts(&self) -> Option<PartedPool<'_>> {
+        let Role::Parted(parts) = &self.shared.role else { return None };
+        Some(PartedPool { pool: self, parts })
     }
 
     /// Its parts, or else itself.
     pub(super) fn members(&self) -> Vec<Self> {
-        self.parts().map_or_else(|| vec![self.clone()], |whole| whole.members(None))
+        self.parts().map_or_else(|| vec![self.clone()], |parted| parted.members(None))
     }
 
     /// Those of them that have the tasks which a limit counts.
     pub(super) fn members_under(&self, limit: &[u8]) -> Vec<Self> {
         self.parts().map_or_else(
             || vec![self.clone()],
-            |whole| whole.members(whole.parts.directory.part_of_limit(limit)),
+            |parted| parted.members(parted.parts.directory.part_of_limit(limit)),
         )
     }
 
@@ -59,7 +59,7 @@ impl Pool {
     }
 }
 
-impl Whole<'_> {
+impl PartedPool<'_> {
     /// This handle for one part alone.
     fn part(self, index: usize) -> Pool {
         let handles = self.pool.shared.own.get().expect("a handle is made with those of its parts");

@@ -34,7 +34,7 @@ impl Pool {
         client: &ClientContext,
         options: &PoolOptions,
     ) -> Result<Self> {
-        let parts = if let Role::Whole(parts) = &shared.role { Some(parts) } else { None };
+        let parts = if let Role::Parted(parts) = &shared.role { Some(parts) } else { None };
         check_parts(options, parts.map(|parts| &parts.directory))?;
         if let Some(parts) = parts {
             shared.own.get_or_init(|| {
@@ -128,7 +128,7 @@ async fn open_parts(
     options.check_stored(&directory.settings)?;
     let engine = &*client.engine;
     let links = [link(engine, id.clone()).await?, link(engine, copy_of(id)).await?];
-    let mut whole = Shared::new(client, id.clone(), options.clone(), links[0].clone(), Arc::default());
+    let mut parted = Shared::new(client, id.clone(), options.clone(), links[0].clone(), Arc::default());
     let mut members = Vec::new();
     for part in Part::all(directory.count()) {
         let id = part_of(id, part);
@@ -139,14 +139,14 @@ async fn open_parts(
     let parts = Arc::new_cyclic(|parts| {
         let adopt = |(part, mut member): (Part, Shared)| {
             member.role = Role::Part(part, parts.clone());
-            member.meters = whole.meters.clone();
-            member.parents = whole.parents.clone();
+            member.meters = parted.meters.clone();
+            member.parents = parted.parents.clone();
             Arc::new(member)
         };
         Parts {
             spreader: Spreader::new(directory.count()),
             members: members.into_iter().map(adopt).collect(),
-            making_room: Arc::default(),
+            making_capacity: Arc::default(),
             directory,
             links,
         }
@@ -155,8 +155,8 @@ async fn open_parts(
         let creating = try_join_all(parts.members.iter().map(|member| create_part(member)));
         tokio::try_join!(biased; creating, parts.store_copy())?;
     }
-    whole.role = Role::Whole(parts);
-    Ok(Arc::new(whole))
+    parted.role = Role::Parted(parts);
+    Ok(Arc::new(parted))
 }
 
 /// A part that is down is created by its first command.
@@ -202,10 +202,10 @@ impl Parts {
 /// Destroys a pool without opening it; returns whether it existed.
 #[boxed]
 pub(crate) async fn destroy(engine: &dyn Engine, id: PoolId) -> Result<bool> {
-    let whole = engine.pool(id.clone(), Weak::<Waiters>::new()).await?;
+    let parted = engine.pool(id.clone(), Weak::<Waiters>::new()).await?;
     // A damaged pool has to be destroyed too.
     let directory =
-        read(&*whole).await.or_else(|error| if error.is_outage() { Err(error) } else { Ok(None) })?;
+        read(&*parted).await.or_else(|error| if error.is_outage() { Err(error) } else { Ok(None) })?;
     if let Some(directory) = directory {
         let id = &id;
         let destroy_part = |part: Part| async move {
@@ -217,7 +217,7 @@ pub(crate) async fn destroy(engine: &dyn Engine, id: PoolId) -> Result<bool> {
         link(engine, copy_of(id)).await?.destroy().await?;
     }
     // The directory goes last, so that a second call finds the parts that are left.
-    whole.destroy().await
+    parted.destroy().await
 }
 
 fn part_of(id: &PoolId, part: Part) -> PoolId {

@@ -8,7 +8,7 @@ use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_model::samples::PERIOD;
 
-use super::Whole;
+use super::PartedPool;
 use crate::pool::{Backlog, Count, KindInfo, LimitInfo, PoolInfo, PoolSample, ScheduleInfo, WorkerInfo};
 
 /// Adds these fields of one record to those of another.
@@ -47,7 +47,7 @@ fn join_kinds(sum: &mut KindInfo, other: KindInfo) {
     add!(sum += other: recent_failures recent_runs);
 }
 
-impl Whole<'_> {
+impl PartedPool<'_> {
     #[boxed]
     pub(crate) async fn info(&self) -> Result<PoolInfo> {
         let mut infos = self.gather(None, |part| async move { part.info().await }).await?;

@@ -14,7 +14,7 @@ use ponos_pool_model::pool::records::Spec;
 use ponos_pool_model::pool::task::split_id;
 use smol_str::SmolStr;
 
-use super::{Parts, SLOW_PART, Whole};
+use super::{PartedPool, Parts, SLOW_PART};
 use crate::pool::options::check_name;
 use crate::pool::produce::enqueue::explain_refusal;
 use crate::pool::produce::schedule;
@@ -43,14 +43,14 @@ fn apart(directory: &Directory, tasks: &str) -> Error {
 impl Pool {
     /// The pool itself, or its part for new tasks.
     pub(crate) async fn part_for(&self, new: &NewTasks) -> Result<Cow<'_, Self>> {
-        let Some(whole) = self.parts() else { return Ok(Cow::Borrowed(self)) };
-        whole.part_for(new).await.map(Cow::Owned)
+        let Some(parted) = self.parts() else { return Ok(Cow::Borrowed(self)) };
+        parted.part_for(new).await.map(Cow::Owned)
     }
 
     /// The pool itself, or its part with this tenant's resident or schedule: see [`Pool::with_key`].
     pub(crate) async fn part_with(&self, prefix: &[u8], name: &str) -> Result<Cow<'_, Self>> {
-        let Some(whole) = self.parts() else { return Ok(Cow::Borrowed(self)) };
-        whole.part_with(prefix, name).await.map(Cow::Owned)
+        let Some(parted) = self.parts() else { return Ok(Cow::Borrowed(self)) };
+        parted.part_with(prefix, name).await.map(Cow::Owned)
     }
 }
 
@@ -88,7 +88,7 @@ impl Parts {
     }
 }
 
-impl Whole<'_> {
+impl PartedPool<'_> {
     pub(crate) fn location(self, id: &str) -> Location {
         match self.parts.directory.part_of_id(id) {
             (index, true) => Location::known(self.part(index).shared),

@@ -10,7 +10,7 @@ use ponos_model::why::{WaitCause, Why};
 use ponos_pool_model::pool::records::State;
 
 use super::overview::merged;
-use super::{Whole, check_present};
+use super::{PartedPool, check_present};
 use crate::pool::control::bulk::Action;
 use crate::pool::inspect::find::SEARCHED;
 use crate::pool::shared::after;
@@ -108,7 +108,7 @@ fn search_order(info: &TaskInfo) -> impl Ord + use<> {
     (state, Reverse(info.ended), oldest_first(info))
 }
 
-impl Whole<'_> {
+impl PartedPool<'_> {
     /// The only part that a filter can match in, if there is one.
     fn part_of_filter(self, filter: &TaskFilter) -> Option<usize> {
         self.parts.directory.part_of_tenant(filter.tenant.as_deref().unwrap_or(&self.pool.tenant))

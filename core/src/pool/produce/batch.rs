@@ -132,7 +132,7 @@ impl Pool {
             let anchor = self
                 .parts()
                 .zip(last.as_ref())
-                .map_or(Ok(&new), |(whole, last)| whole.anchor_of_batch(&new, last))?;
+                .map_or(Ok(&new), |(parted, last)| parted.anchor_of_batch(&new, last))?;
             self.part_for(anchor).await?.add_batch(&new, last).await
         };
         added.await.map_err(|error| error.at("pool.enqueue_many", self.name()))

@@ -228,7 +228,7 @@ impl Pool {
         let began = self.shared.engine.now();
         let command = Arc::new(Command::Add(add));
         let calls = &self.shared.meters.enqueues;
-        let attempts = self.with_room(new, || self.shared.apply_counting(command.clone()));
+        let attempts = self.with_capacity(new, || self.shared.apply_counting(command.clone()));
         let (Reply::Existing(id), is_repeat) = calls.end(calls.begin(), attempts.await)? else {
             return Ok(None);
         };

@@ -311,7 +311,7 @@ impl Pool {
             schedule.plan(rule.next(now, &rules), &rules);
             let declare = schedule.declare(version);
             let part = match self.parts() {
-                Some(whole) => &whole.part_for_schedule(&schedule.name, task).await?,
+                Some(parted) => &parted.part_for_schedule(&schedule.name, task).await?,
                 None => self,
             };
             let declared = part.shared.apply(Command::Declare(declare)).await;
@@ -361,8 +361,8 @@ impl Pool {
     #[boxed]
     pub async fn schedules(&self) -> Result<Vec<ScheduleInfo>> {
         let all = async {
-            if let Some(whole) = self.parts() {
-                return whole.schedules().await;
+            if let Some(parted) = self.parts() {
+                return parted.schedules().await;
             }
             let (_pass, mut all) = (self.shared.enter()?, Vec::new());
             for keys in self.shared.entries(keys::SCHEDULES).await?.chunks(PAGE) {
@@ -452,7 +452,7 @@ impl Pool {
     /// Adds a run that was asked for. A unique name does not refuse it.
     #[boxed]
     async fn add_run(&self, mut schedule: Schedule, tick: u64) -> Result<Task> {
-        self.shared.make_room(&schedule.template.spec, 1).await?;
+        self.shared.make_capacity(&schedule.template.spec, 1).await?;
         let template = &mut schedule.template;
         (template.spec.hold, template.on_taken, template.debounce) = (Hold::None, OnTaken::Refuse, 0);
         let add = schedule.add(self.shared.engine.now(), tick, true);

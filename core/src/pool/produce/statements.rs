@@ -34,7 +34,7 @@ impl Pool {
         let statement = || {
             let _pass = self.shared.enter()?;
             let new = self.prepare(kind, vec![payload.into()], options)?;
-            self.parts().map_or(Ok(()), |whole| whole.check_predecessors(&new.options))?;
+            self.parts().map_or(Ok(()), |parted| parted.check_predecessors(&new.options))?;
             let (_, add) = self.add_of_one(&new, false);
             let id = &self.shared.id;
             self.shared.engine.statement(&Request::enqueue(&id.scope, &id.name, &new.marked(add)))

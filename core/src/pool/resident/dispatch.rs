@@ -150,9 +150,9 @@ impl Pool {
     async fn post(&self, key: &str, message: Option<Message>) -> Result<TaskId> {
         let _pass = self.shared.enter()?;
         check_name("key", key)?;
-        if let Some(whole) = self.parts() {
+        if let Some(parted) = self.parts() {
             // Nearly always it is the resident of this tenant, which needs no search.
-            return match whole.part_of_key(key).for_tenant(&self.tenant).post(key, message.clone()).await {
+            return match parted.part_of_key(key).for_tenant(&self.tenant).post(key, message.clone()).await {
                 Err(error)
                     if error.kind() == ErrorKind::NotFound
                         && !self.names_tenant

@@ -40,7 +40,7 @@ impl ResidentHooks for Run {
 
     fn tell_resident(&self, change: Change) {
         match change {
-            Change::Inbox => self.control.send_modify(|control| control.mail.has_news = true),
+            Change::Inbox => self.control.send_modify(|control| control.mail.has_updates = true),
             Change::Drain => self.control.send_modify(|control| {
                 control.mail.drains = true;
                 control.mail.ends_with_grace = false;

@@ -1,4 +1,4 @@
-//! A worker's copy of a resident's inbox. It is fetched as soon as the engine signals news, so a request to stop also reaches a
+//! A worker's copy of a resident's inbox. It is fetched as soon as the engine signals updates, so a request to stop also reaches a
 //! handler that never asks for messages.
 
 use std::collections::VecDeque;
@@ -29,7 +29,7 @@ pub(crate) struct Mail {
     /// What the run before has kept.
     pub(super) kept: Option<Bytes>,
     /// Whether the engine has more.
-    pub(super) has_news: bool,
+    pub(super) has_updates: bool,
     /// Whether the resident ends after these messages.
     pub(super) stops: bool,
     /// Whether its next turn is its last one on this worker.
@@ -64,7 +64,7 @@ impl Runner {
     #[boxed]
     pub(super) async fn fetch_mail(&self, run: &Run) -> Infallible {
         loop {
-            run.until(|control| control.mail.has_news).await;
+            run.until(|control| control.mail.has_updates).await;
             if self.receive(run, false).await.is_err() {
                 run.call.with(|calls, id| calls.stop(id, CancelLevel::Fenced, Interrupt::Lost));
                 return pending().await;
@@ -75,7 +75,7 @@ impl Runner {
     /// Fetches the next messages.
     pub(super) async fn receive(&self, run: &Run, is_first: bool) -> Result<()> {
         let mut from = 0;
-        run.control.send_modify(|control| (from, control.mail.has_news) = (control.mail.next, false));
+        run.control.send_modify(|control| (from, control.mail.has_updates) = (control.mail.next, false));
         let receive = Command::Receive(Receive { claim: run.task.claim(), from, is_first });
         let Reply::Received(Received { cancelled, inbox, mut kept, messages }) =
             self.commit(run, Arc::new(receive), None).await?
@@ -97,7 +97,7 @@ impl Runner {
                     .into_iter()
                     .map(|bytes| (Message::decode(bytes.clone()).unwrap_or_default(), bytes.len())),
             );
-            mail.has_news |= mail.next < inbox.next;
+            mail.has_updates |= mail.next < inbox.next;
             mail.drains |= cancelled;
             mail.stops = inbox.stopping && mail.next == inbox.next;
         });

@@ -35,8 +35,8 @@ impl Shared {
         let (summary, checkpoints) = listed?;
         let checkpoints = checkpoints.into_iter().collect();
         // A signal has come behind the list of names, and its notice follows.
-        let news = if count_of(&checkpoints) < summary.count as usize { 0 } else { summary.news };
-        Ok(Snapshot { news, checkpoints, events: events?, last_page: Key::new() })
+        let updates = if count_of(&checkpoints) < summary.count as usize { 0 } else { summary.updates };
+        Ok(Snapshot { updates, checkpoints, events: events?, last_page: Key::new() })
     }
 
     pub(crate) async fn read_events(&self, pages: &[Key]) -> Result<Vec<Event>> {

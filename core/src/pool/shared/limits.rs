@@ -3,7 +3,7 @@
 use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_pool_model::pool::control::limit::Limit;
-use ponos_pool_model::pool::inspect::why::LimitFacts;
+use ponos_pool_model::pool::inspect::why::LimitStatus;
 use ponos_pool_model::pool::keys::{self, Key};
 use ponos_pool_model::pool::records::{Account, Bounds};
 use ponos_pool_model::pool::store::Table;
@@ -13,17 +13,17 @@ use super::Shared;
 
 impl Shared {
     #[boxed]
-    pub(crate) async fn limit_facts(&self, names: Vec<Key>) -> Result<Vec<LimitFacts>> {
+    pub(crate) async fn read_limits(&self, names: Vec<Key>) -> Result<Vec<LimitStatus>> {
         let rows: Vec<Key> = names.iter().flat_map(|name| [name.clone(), keys::pause(name)]).collect();
         let (rows, accounts) =
             (self.rows(Table::Limits, &rows).await?, self.rows(Table::Accounts, &names).await?);
-        let facts = names.into_iter().zip(accounts).zip(rows.chunks(2)).map(|((name, account), rows)| {
+        let context = names.into_iter().zip(accounts).zip(rows.chunks(2)).map(|((name, account), rows)| {
             let (limit, bounds) = (
                 rows[0].clone().map(Limit::of_bounds).unwrap_or_default(),
                 rows[0].clone().and_then(Bounds::decode),
             );
             let paused = rows[1].is_some() || bounds.as_ref().map_or(limit.paused, |bounds| bounds.paused);
-            LimitFacts {
+            LimitStatus {
                 name,
                 limit,
                 bounds,
@@ -33,6 +33,6 @@ impl Shared {
                 account: account.and_then(Account::decode).unwrap_or_default(),
             }
         });
-        Ok(facts.collect())
+        Ok(context.collect())
     }
 }

@@ -25,7 +25,7 @@ pub(crate) struct Location {
 
 #[derive(Debug)]
 struct Search {
-    whole: Arc<Handle<Shared>>,
+    parted: Arc<Handle<Shared>>,
     found: OnceLock<Arc<Handle<Shared>>>,
 }
 
@@ -34,8 +34,8 @@ impl Location {
         Self { likeliest: pool, search: None }
     }
 
-    pub(crate) fn guessed(likeliest: Arc<Handle<Shared>>, whole: Arc<Handle<Shared>>) -> Self {
-        Self { likeliest, search: Some(Arc::new(Search { whole, found: OnceLock::new() })) }
+    pub(crate) fn guessed(likeliest: Arc<Handle<Shared>>, parted: Arc<Handle<Shared>>) -> Self {
+        Self { likeliest, search: Some(Arc::new(Search { parted, found: OnceLock::new() })) }
     }
 
     pub(crate) async fn find(&self, id: &TaskId) -> Result<()> {
@@ -70,7 +70,7 @@ impl Search {
         {
             return Ok(Some(part));
         }
-        let parts = self.whole.own.get().cloned().unwrap_or_default();
+        let parts = self.parted.own.get().cloned().unwrap_or_default();
         let mut looks = parts.into_iter().map(look).collect();
         let Some(part) = first_found(&mut looks).await? else { return Ok(None) };
         if let Ok(Some(_)) = time::within(time::after(SLOW_PART), "the answer", first_found(&mut looks)).await

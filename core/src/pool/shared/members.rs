@@ -4,10 +4,10 @@ use ponos_base::time;
 use ponos_handler::host::this_host;
 use ponos_macros::boxed;
 use ponos_model::error::{ErrorKind, Result};
-use ponos_pool_model::pool::activity::Place;
+use ponos_pool_model::pool::activity::Location;
 use ponos_pool_model::pool::command::{Command, Leave};
 use ponos_pool_model::pool::format2::OLD_WORKERS;
-use ponos_pool_model::pool::inspect::why::WorkerFacts;
+use ponos_pool_model::pool::inspect::why::WorkerStatus;
 use ponos_pool_model::pool::records::{Member, Process, Session};
 use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{WorkerId, keys};
@@ -34,7 +34,7 @@ impl Shared {
 
     /// All workers that have not left and were not evicted, by id.
     #[boxed]
-    pub(crate) async fn members(&self) -> Result<Vec<WorkerFacts>> {
+    pub(crate) async fn members(&self) -> Result<Vec<WorkerStatus>> {
         let mut beats = self.read(|| self.link.heartbeats()).await?;
         beats.sort_unstable();
         let keys: Vec<_> = beats.iter().flat_map(|(id, _)| [keys::member(*id), keys::session(*id)]).collect();
@@ -43,7 +43,7 @@ impl Shared {
         let stored = |((id, beat), records): ((WorkerId, u64), &[Option<bytes::Bytes>])| {
             let (member, session) =
                 (Member::decode(records[0].clone()?)?, Session::decode(records[1].clone()?)?);
-            Some(WorkerFacts {
+            Some(WorkerStatus {
                 id,
                 member,
                 draining: session.draining,
@@ -55,7 +55,7 @@ impl Shared {
     }
 
     /// Those whose last heartbeat is younger than a lease. Only workers evict workers, so the last ones to die stay members.
-    pub(crate) async fn living_workers(&self) -> Result<Vec<WorkerFacts>> {
+    pub(crate) async fn living_workers(&self) -> Result<Vec<WorkerStatus>> {
         let oldest = self.oldest_living_beat();
         Ok(self.members().await?.into_iter().filter(|worker| worker.beat >= oldest).collect())
     }
@@ -66,8 +66,9 @@ impl Shared {
     pub(crate) async fn evict(&self, worker: WorkerId, beat: u64) -> Result<()> {
         let member = self.get(&[keys::member(worker)]).await?.pop().flatten().and_then(Member::decode);
         let process = member.and_then(|member| member.process);
-        let place = process.map(|Process { host, pid, .. }| Place { host, pid }.encode());
-        let leave = Leave { worker, beat, crashed: worker != OLD_WORKERS, place: place.unwrap_or_default() };
+        let location = process.map(|Process { host, pid, .. }| Location { host, pid }.encode());
+        let leave =
+            Leave { worker, beat, crashed: worker != OLD_WORKERS, location: location.unwrap_or_default() };
         self.apply(Command::Leave(leave)).await.map(drop)
     }
 

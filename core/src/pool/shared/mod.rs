@@ -138,11 +138,11 @@ impl Shared {
     pub(super) async fn open(client: &ClientContext, id: PoolId, options: PoolOptions) -> Result<Arc<Self>> {
         let timeout = client.timeout;
         let waiters = Arc::new(Waiters::default());
-        let sink = Arc::downgrade(&waiters);
+        let listener = Arc::downgrade(&waiters);
         let link = if options.inspect {
-            client.engine.inspect_pool(id.clone(), sink)
+            client.engine.inspect_pool(id.clone(), listener)
         } else {
-            client.engine.pool(id.clone(), sink)
+            client.engine.pool(id.clone(), listener)
         };
         let link = time::within(time::now() + timeout, "opening", link).await?;
         let mut shared = Self::new(client, id, options, link, waiters);
@@ -214,7 +214,7 @@ impl Shared {
     pub(super) fn new_name(&self) -> SmolStr {
         const DIGITS: &[u8; 64] = b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz~";
         let number = u128::from(time::wall_ms()) << 64 | u128::from(self.chance.next());
-        let digit = |place: u32| char::from(DIGITS[(number >> (6 * place)) as usize % DIGITS.len()]);
+        let digit = |index: u32| char::from(DIGITS[(number >> (6 * index)) as usize % DIGITS.len()]);
         (0..NAME_LENGTH).rev().map(digit).collect()
     }
 

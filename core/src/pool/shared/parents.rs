@@ -1,4 +1,4 @@
-//! Handlers that wait for the result of another task of their pool. They lend their room meanwhile: if such handlers filled a
+//! Handlers that wait for the result of another task of their pool. They lend their permit meanwhile: if such handlers filled a
 //! worker, the tasks that they wait for could never start.
 
 use std::collections::{BTreeMap, HashMap};
@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use ponos_base::time;
 use ponos_pool_model::pool::TaskId;
 
-/// How long a handler waits for a result before it lends its room.
+/// How long a handler waits for a result before it lends its permit.
 const BRIEF: Duration = Duration::from_millis(20);
 
 tokio::task_local! {
@@ -22,13 +22,13 @@ tokio::task_local! {
 pub(crate) trait Parent: Send + Sync {
     fn is_in(&self, pool: &Parents) -> bool;
 
-    /// Lends its room; nothing if the run is over.
+    /// Lends its permit; nothing if the run is over.
     fn lend(&self) -> Option<Box<dyn Loan>>;
 }
 
-/// The room that one call of a handler has lent. To drop it takes the room back at once, also above the limit.
+/// The permit that one call of a handler has lent. To drop it takes the permit back at once, also above the limit.
 pub(crate) trait Loan: Send {
-    /// Takes the room back when it is free.
+    /// Takes the permit back when it is free.
     fn end(self: Box<Self>) -> Pin<Box<dyn Future<Output = ()> + Send>>;
 }
 
@@ -62,7 +62,7 @@ impl Parents {
         }
     }
 
-    /// Waits for the result of a task. A handler that does so lends its room, and has it again when this returns.
+    /// Waits for the result of a task. A handler that does so lends its permit, and has it again when this returns.
     pub(crate) async fn lend_during<T>(&self, child: &TaskId, result: impl Future<Output = T>) -> T {
         let parents = self.of(child);
         if parents.is_empty() {

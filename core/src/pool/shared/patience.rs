@@ -1,4 +1,4 @@
-//! Waiting for what the engine does not announce: room in a full queue, and the start of a task.
+//! Waiting for what the engine does not announce: capacity in a full queue, and the start of a task.
 //!
 //! Announcing them would cost every task a message. So a caller that wants to wait polls, with pauses that grow.
 
@@ -37,7 +37,7 @@ impl Patience {
 }
 
 /// Repeats `add` while a limit refuses it, at most for this time.
-pub(crate) async fn with_room<T, F: Future<Output = Result<T>>>(
+pub(crate) async fn with_capacity<T, F: Future<Output = Result<T>>>(
     within: Duration,
     add: impl Fn() -> F,
 ) -> Result<T> {

@@ -26,13 +26,13 @@ pub(crate) struct Parts {
     pub(crate) links: [Arc<dyn PoolEngine>; 2],
     pub(crate) spreader: Spreader,
     /// Callers that find a queue full would otherwise refuse each other's writes.
-    pub(crate) making_room: Arc<tokio::sync::Mutex<()>>,
+    pub(crate) making_capacity: Arc<tokio::sync::Mutex<()>>,
 }
 
 /// The place of an open pool among others.
 pub(crate) enum Role {
     Single,
-    Whole(Arc<Parts>),
+    Parted(Arc<Parts>),
     Part(Part, Weak<Parts>),
 }
 

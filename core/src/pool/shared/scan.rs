@@ -95,8 +95,8 @@ impl<'a> Scan<'a> {
 
     /// Where the next call goes on; nothing at the end.
     pub(crate) fn cursor(&self) -> Option<String> {
-        let place = (*self.states.first()?, Bytes::from(self.last.clone()));
-        let bytes = (place, (self.began, (self.scanned, self.total))).encode();
+        let position = (*self.states.first()?, Bytes::from(self.last.clone()));
+        let bytes = (position, (self.began, (self.scanned, self.total))).encode();
         Some(bytes.iter().fold(String::new(), |mut text, byte| {
             let _ = write!(text, "{byte:02x}");
             text
@@ -190,11 +190,11 @@ impl<'a> Scan<'a> {
             };
             let ids: Vec<_> = tenants.iter().map(|tenant| task::id(tenant, id)).collect();
             tasks = self.shared.tasks(&ids).await?;
-            let is_whole = match self.filter.tenant {
+            let is_complete = match self.filter.tenant {
                 Some(_) => is_listed || !tasks.is_empty(),
                 None => !may_be_generated(id) || tasks.iter().any(Task::has_own_id),
             };
-            if !is_whole || tasks.len() > most {
+            if !is_complete || tasks.len() > most {
                 return Ok(None);
             }
         }

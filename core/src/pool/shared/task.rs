@@ -49,7 +49,7 @@ impl Pool {
 
     pub(crate) fn handle(&self, id: TaskId) -> Task {
         let shared =
-            self.parts().map_or_else(|| Location::known(self.shared.clone()), |whole| whole.location(&id));
+            self.parts().map_or_else(|| Location::known(self.shared.clone()), |parted| parted.location(&id));
         Task { shared, id, is_new: false }
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use parking_lot::Mutex;
-use ponos_engine::pool::PoolSink;
+use ponos_engine::pool::PoolListener;
 use ponos_pool_model::pool::TaskId;
 use ponos_pool_model::pool::command::Notice;
 use tokio::sync::watch;
@@ -12,7 +12,7 @@ use tokio::sync::watch;
 #[derive(Default)]
 pub(crate) struct Waiters(Mutex<HashMap<TaskId, watch::Sender<()>>>);
 
-impl PoolSink for Waiters {
+impl PoolListener for Waiters {
     fn notice(&self, notice: &Notice) {
         if let Notice::Changed(id) = notice
             && let Some(waiting) = self.0.lock().get(id)

@@ -10,7 +10,7 @@ use ponos_macros::boxed;
 use ponos_model::error::{ErrorKind, Result};
 use ponos_pool_model::pool::WorkerId;
 use ponos_pool_model::pool::command::Command;
-use ponos_pool_model::pool::inspect::why::WorkerFacts;
+use ponos_pool_model::pool::inspect::why::WorkerStatus;
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::task::Outcome;
@@ -21,10 +21,10 @@ use super::runner::Runner;
 /// How many workers may decline a task before its attempts count as failures.
 const TRIED: usize = 32;
 
-/// How many workers are asked for their room.
+/// How many workers are asked for their capacity.
 const NEWEST: usize = 4;
 
-/// How long a worker keeps the room of a task that it has passed on, so that it does not claim it back at once.
+/// How long a worker keeps the capacity of a task that it has passed on, so that it does not claim it back at once.
 const HEAD_START: Duration = Duration::from_millis(20);
 
 impl Runner {
@@ -63,7 +63,7 @@ impl Runner {
         // In a deploy the newest workers have the newest code.
         others.sort_by_key(|other| Reverse(other.member.process.as_ref().map(|process| process.started)));
         while !others.is_empty() {
-            let next = others.remove(self.first_with_room(&others).await.unwrap_or(0));
+            let next = others.remove(self.first_with_capacity(&others).await.unwrap_or(0));
             match self.commit(run, Arc::new(Command::Pass((task.claim(), next.id))), None).await {
                 // That worker has begun to drain meanwhile.
                 Err(error) if error.kind() == ErrorKind::Conflict => {}
@@ -73,7 +73,7 @@ impl Runner {
         Ok(false)
     }
 
-    async fn first_with_room(&self, workers: &[WorkerFacts]) -> Option<usize> {
+    async fn first_with_capacity(&self, workers: &[WorkerStatus]) -> Option<usize> {
         for (position, worker) in workers.iter().enumerate().take(NEWEST) {
             let concurrency = worker.member.process.as_ref().map_or(0, |process| process.concurrency);
             if self

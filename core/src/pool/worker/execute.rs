@@ -65,7 +65,7 @@ impl Runner {
             }
         }
         state.suspects.add(task.head.fence, suspicion);
-        // The engine ends a claim at a task that takes the whole room for suspects.
+        // The engine ends a claim at a task that takes the whole capacity for suspects.
         state.must_sync |= suspicion.share > 0;
         state.open += 1;
         if body.len() >= LARGE_BODY_BYTES {
@@ -122,7 +122,7 @@ impl Runner {
         if let Some(ended) = ended {
             let (end, has_succeeded) = self.end_of(&run, ended).await;
             verdict = has_succeeded;
-            // Nobody here can end a handler of another language. It keeps its room until it has returned.
+            // Nobody here can end a handler of another language. It keeps its capacity until it has returned.
             lingers = self.runtime.host == Host::Foreign && run.call.status().stage == Stage::Running;
             last_end = Some(if lingers { Box::pin(self.cast_shadow(&run, end)).await } else { end });
         }
@@ -188,7 +188,7 @@ impl Runner {
         state.ends.push(end);
         if is_of_task {
             state.open -= 1;
-            self.keep_room_of_ended_task();
+            self.keep_capacity_of_ended_task();
         }
         self.wake_scheduler();
     }

@@ -1,4 +1,4 @@
-//! How a run lends its room in the worker, and takes it back: see `pool/shared/parents.rs`.
+//! How a run lends its permit in the worker, and takes it back: see `pool/shared/parents.rs`.
 
 use std::pin::Pin;
 use std::sync::{Arc, Weak};
@@ -24,20 +24,20 @@ impl Parent for Lender {
 
     fn lend(&self) -> Option<Box<dyn Loan>> {
         let (runner, run) = self.runner.upgrade().zip(self.run.upgrade())?;
-        Some(Box::new(LentRoom::new(runner, run)))
+        Some(Box::new(LentPermit::new(runner, run)))
     }
 }
 
-/// Of several, the last one to end takes the room back.
-pub(crate) struct LentRoom {
+/// Of several, the last one to end takes the permit back.
+pub(crate) struct LentPermit {
     runner: Arc<Runner>,
     run: Arc<Run>,
 }
 
-impl LentRoom {
+impl LentPermit {
     pub(crate) fn new(runner: Arc<Runner>, run: Arc<Run>) -> Self {
         run.control.send_modify(|control| control.loans += 1);
-        run.call.with(|calls, id| calls.lend_room(id));
+        run.call.with(|calls, id| calls.lend_permit(id));
         runner.sync_unless_idle();
         Self { runner, run }
     }
@@ -45,11 +45,11 @@ impl LentRoom {
     /// Returns whether this loan can end now.
     pub(crate) fn try_reclaim(&self) -> bool {
         let has_other_loans = self.run.control.borrow().loans > 1;
-        has_other_loans || self.run.call.with(|calls, id| calls.reclaim_room(id, false))
+        has_other_loans || self.run.call.with(|calls, id| calls.reclaim_permit(id, false))
     }
 }
 
-impl Loan for LentRoom {
+impl Loan for LentPermit {
     fn end(self: Box<Self>) -> Pin<Box<dyn Future<Output = ()> + Send>> {
         Box::pin(async move {
             let Self { runner, run } = &*self;
@@ -64,14 +64,14 @@ impl Loan for LentRoom {
     }
 }
 
-impl Drop for LentRoom {
+impl Drop for LentPermit {
     fn drop(&mut self) {
         self.run.control.send_modify(|control| {
             control.loans -= 1;
             control.last_sign = self.runner.pool.shared.engine.now();
         });
         if self.run.control.borrow().loans == 0 {
-            self.run.call.with(|calls, id| calls.reclaim_room(id, true));
+            self.run.call.with(|calls, id| calls.reclaim_permit(id, true));
         }
     }
 }
@@ -98,8 +98,8 @@ impl Job {
         let Self { runner, run, .. } = self;
         // Under the lock of the control, so that the end of the run removes every child.
         run.control.send_if_modified(|control| {
-            let has_room = !control.is_over && control.children.len() < MAX_CHECKPOINTS;
-            if has_room
+            let has_capacity = !control.is_over && control.children.len() < MAX_CHECKPOINTS;
+            if has_capacity
                 && runner.pool.shared.parents.insert(id.into(), run.task.head.fence, runner.lender(run))
             {
                 control.children.push(id.into());

@@ -131,7 +131,7 @@ impl Runner {
             Duty::Renew(beat) => {
                 self.tasks.spawn(self.clone().renew(me));
                 if beat.is_multiple_of(CHECK) {
-                    self.tasks.spawn(self.clone().check_for_news(me));
+                    self.tasks.spawn(self.clone().check_for_updates(me));
                 }
             }
         }
@@ -185,8 +185,8 @@ impl Runner {
         }
     }
 
-    /// Syncs if the pool has news that no notice has brought. It costs one command, and a sync about ten.
-    async fn check_for_news(self: Arc<Self>, me: WorkerId) {
+    /// Syncs if the pool has updates that no notice has brought. It costs one command, and a sync about ten.
+    async fn check_for_updates(self: Arc<Self>, me: WorkerId) {
         let Ok(pool) = self.pool.shared.overview(Some(keys::session(me))).await else { return };
         let stored = pool.other.and_then(records::Session::decode);
         let stamp = pool.header.as_ref().map_or(0, |header| header.stamp);

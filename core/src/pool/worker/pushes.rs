@@ -22,30 +22,30 @@ impl Runner {
 
     /// Takes the replies that are next in order.
     pub(super) fn take_pushes(self: &Arc<Self>, state: &mut State) {
-        while let Some(Pushed { number, room, mut synced, .. }) = state.session.next_push() {
-            let is_listed_idle = synced.claimed.len() < room as usize;
-            self.refuse_beyond_room(state, &mut synced.claimed);
+        while let Some(Pushed { number, capacity, mut synced, .. }) = state.session.next_push() {
+            let is_listed_idle = synced.claimed.len() < capacity as usize;
+            self.refuse_beyond_capacity(state, &mut synced.claimed);
             let starts = synced.claimed.len();
             self.accept(state, number, synced);
             state.is_listed_idle = is_listed_idle;
-            self.count_starts(state, room, starts);
-            // Its room may have grown since its own last sync.
-            state.must_sync |= !is_listed_idle && self.room(state) > 0;
+            self.count_starts(state, capacity, starts);
+            // Its capacity may have grown since its own last sync.
+            state.must_sync |= !is_listed_idle && self.capacity(state) > 0;
         }
     }
 
-    /// Its room may also have shrunk, because waiting handlers have taken their places back.
-    pub(super) fn refuse_beyond_room(&self, state: &mut State, claimed: &mut Vec<Claimed>) {
-        let mut room = self.room(state);
-        if claimed.len() <= room {
+    /// Its capacity may also have shrunk, because waiting handlers have taken their permits back.
+    pub(super) fn refuse_beyond_capacity(&self, state: &mut State, claimed: &mut Vec<Claimed>) {
+        let mut capacity = self.capacity(state);
+        if claimed.len() <= capacity {
             return;
         }
         claimed.retain(|claim| {
             let task = Task::decode(claim.id.clone(), claim.head.clone());
-            // A resident needs no room.
+            // A resident needs no capacity.
             let Some(task) = task.filter(|task| !task.is_resident()) else { return true };
-            let fits = room > 0;
-            room -= usize::from(fits);
+            let fits = capacity > 0;
+            capacity -= usize::from(fits);
             if !fits {
                 state.ends.push(task.end(
                     &Options::default(),

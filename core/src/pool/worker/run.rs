@@ -63,7 +63,7 @@ pub(crate) struct Control {
     pub(crate) sent_lines: u32,
     /// Its outcome, whatever its handler returns: after a step that has ended it, or a resident's last turn.
     pub(crate) outcome: Option<Outcome>,
-    /// The tasks for whose results it lends its room, and how many calls wait for those now.
+    /// The tasks for whose results it lends its permit, and how many calls wait for those now.
     pub(super) children: Vec<TaskId>,
     pub(super) loans: usize,
     /// The messages of a resident.

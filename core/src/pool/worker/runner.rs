@@ -16,7 +16,7 @@ use parking_lot::Mutex;
 use ponos_base::rt::{Tasks, set};
 use ponos_base::time::settable::Busy;
 use ponos_base::time::{self, Instant};
-use ponos_engine::pool::{PoolEngine, PoolSink};
+use ponos_engine::pool::{PoolEngine, PoolListener};
 use ponos_handler::lease::Lease;
 use ponos_handler::{Condition, Runtime};
 use ponos_macros::boxed;
@@ -87,7 +87,7 @@ pub(crate) struct State {
     pub(super) ends: Vec<End>,
     /// Whether something calls for a sync at once.
     pub(super) must_sync: bool,
-    /// Whether its last sync has left it room, so that the engine wakes it for new tasks.
+    /// Whether its last sync has left it capacity, so that the engine wakes it for new tasks.
     pub(super) is_listed_idle: bool,
     /// When it syncs in case another worker is dead.
     pub(super) standby: Option<Instant>,
@@ -106,7 +106,7 @@ pub(crate) struct State {
 #[derive(Default)]
 struct Subscriber(OnceLock<Weak<Runner>>);
 
-impl PoolSink for Subscriber {
+impl PoolListener for Subscriber {
     fn notice(&self, notice: &Notice) {
         let Some(runner) = self.0.get().and_then(Weak::upgrade) else { return };
         let mut state = runner.state.lock();
@@ -155,15 +155,15 @@ impl Runner {
     ) -> Result<Arc<Self>> {
         let shared = pool.shared.clone();
         let subscriber = Arc::new(Subscriber::default());
-        let sink: Weak<dyn PoolSink> = Arc::<Subscriber>::downgrade(&subscriber);
+        let listener: Weak<dyn PoolListener> = Arc::<Subscriber>::downgrade(&subscriber);
         let (link, lease) = if crew.sharing.is_some() {
             (
-                shared.engine.unchecked_pool(shared.id.clone(), sink).await?,
+                shared.engine.unchecked_pool(shared.id.clone(), listener).await?,
                 Lease::new(Some(shared.options.lease)),
             )
         } else {
             (
-                shared.read(|| shared.engine.pool(shared.id.clone(), sink.clone())).await?,
+                shared.read(|| shared.engine.pool(shared.id.clone(), listener.clone())).await?,
                 crew.runtime.lease.clone(),
             )
         };
@@ -263,7 +263,7 @@ impl Runner {
     /// Has the scheduler look at the state, after that was changed.
     pub(super) fn wake_scheduler(&self) {
         self.notify_scheduler();
-        self.pass_room_on_if_absent();
+        self.pass_capacity_on_if_absent();
     }
 
     pub(super) fn notify_scheduler(&self) {
@@ -278,10 +278,10 @@ impl Runner {
         self.wake_scheduler();
     }
 
-    /// To be called when it has got more room.
+    /// To be called when it has got more capacity.
     pub(super) fn sync_unless_idle(&self) {
         if self.crew.sharing.is_some() {
-            return self.pass_room_on();
+            return self.pass_capacity_on();
         }
         let is_listed_idle = self.state.lock().is_listed_idle;
         if !is_listed_idle {

@@ -14,7 +14,7 @@ use ponos_pool_model::pool::command::{Command, Reply, Sync, Synced};
 use ponos_pool_model::pool::machine::TASKS_PER_SWEEP;
 use ponos_pool_model::pool::records::Head;
 use ponos_pool_model::pool::store::TASKS_PER_SYNC;
-use ponos_pool_model::pool::task::NEWS;
+use ponos_pool_model::pool::task::UPDATES;
 use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{NEVER, TaskId, keys};
 
@@ -106,7 +106,7 @@ impl Runner {
                 self.drain().await.map(|()| is_draining = true)
             } else {
                 let next = self.next();
-                self.pass_room_on();
+                self.pass_capacity_on();
                 match next {
                     Next::Call(call) => self.without_blocking_others(self.make_call(call)).await,
                     Next::Leave => return Ok(()),
@@ -195,7 +195,7 @@ impl Runner {
 
     /// Syncs if a task is still ready when its standby is over. Nearly always none is, and to look costs far less than a sync.
     async fn step_in(self: Arc<Self>) {
-        let turns = keys::turns(&keys::group_lane(&self.options.group));
+        let turns = keys::turns(&keys::group_queues(&self.options.group));
         let first = self.pool.shared.read(|| self.link.range(&turns, &turns, 1)).await;
         if !first.is_ok_and(|entries| entries.is_empty()) {
             self.sync_now();
@@ -277,7 +277,7 @@ impl Runner {
         (state.must_sync, state.standby, state.due) = (false, None, NEVER);
         state.is_listed_idle = false;
         let takes_work = self.takes_work(state);
-        let room = self.reserve_room(state);
+        let capacity = self.reserve_capacity(state);
         let running = self.runtime.with(|calls| calls.admitted());
         let mut bytes = 0;
         let ends = state.ends.iter().take(self.link.tasks_per_sync()).take_while(|end| {
@@ -295,8 +295,8 @@ impl Runner {
             seen: session.recovered.unwrap_or(session.last.stamp),
             signalled: session.signalled,
             recovers: session.number > session.confirmed + 1 || session.recovered.is_some(),
-            room: room as u32,
-            suspects: state.suspects.room(),
+            capacity: capacity as u32,
+            suspects: state.suspects.capacity(),
             residents: takes_work,
             running: running as u32,
             weight: self.options.weight,
@@ -307,7 +307,7 @@ impl Runner {
 
     async fn sync(self: &Arc<Self>, sync: Sync) -> Result<()> {
         let ends = sync.ends.len();
-        let Sync { number, room, recovers, .. } = sync;
+        let Sync { number, capacity, recovers, .. } = sync;
         let reply = self.apply_once(Command::Sync(sync)).await;
         let state = &mut *self.state.lock();
         self.take_pushes(state);
@@ -323,14 +323,14 @@ impl Runner {
                     .last()
                     .filter(|_| recovers && synced.claimed.len() + synced.given_up.len() >= TASKS_PER_SYNC);
                 state.session.recovered = last.and_then(|last| Some(Head::decode(last.head.clone())?.fence));
-                state.is_listed_idle = synced.claimed.len() < room as usize;
+                state.is_listed_idle = synced.claimed.len() < capacity as usize;
                 let starts = synced.claimed.len();
-                // If the reply was slow or lost, other parts may have got its room.
+                // If the reply was slow or lost, other parts may have got its capacity.
                 if self.crew.sharing.is_some() {
-                    self.refuse_beyond_room(state, &mut synced.claimed);
+                    self.refuse_beyond_capacity(state, &mut synced.claimed);
                 }
                 self.accept(state, number, synced);
-                self.count_starts(state, room, starts);
+                self.count_starts(state, capacity, starts);
             }
             // The sync was applied behind a push, and its reply was pushed too.
             Ok(Reply::Done(())) if state.session.confirmed > number => {}
@@ -363,10 +363,10 @@ impl Runner {
             self.tasks.spawn(async {});
         }
         for subject in std::mem::take(&mut synced.signals) {
-            let with_news = subject.strip_prefix(NEWS);
-            let id = TaskId::new(with_news.unwrap_or(&subject));
+            let with_updates = subject.strip_prefix(UPDATES);
+            let id = TaskId::new(with_updates.unwrap_or(&subject));
             for (_, run) in state.runs.range((id.clone(), 0)..=(id, u64::MAX)) {
-                run.announce(match with_news {
+                run.announce(match with_updates {
                     Some(_) => Change::Checkpoints,
                     None if run.task.is_resident() => Change::Inbox,
                     None => Change::Cancel,

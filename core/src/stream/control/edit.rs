@@ -127,7 +127,7 @@ impl Stream {
             let Found { group, settings, tail, .. } = self.find(group).await?;
             let clamped = |seq: u64| seq.clamp(tail.first - 1, tail.last.seq);
             let behind = clamped(position.seq);
-            let cursors = || group.lanes().iter().map(|lane| clamped(lane.cursor));
+            let cursors = || group.partitions().iter().map(|partition| clamped(partition.cursor));
             let slowest = cursors().min().unwrap_or(0);
             let fastest = cursors().max().unwrap_or(0);
             let pending = |events: RangeInclusive<u64>| {

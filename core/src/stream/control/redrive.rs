@@ -104,13 +104,13 @@ impl Stream {
             let events = self.summaries(letters.iter().map(|(_, origin)| origin.seq).collect()).await?;
             letters.retain(|(_, origin)| events.contains_key(&origin.seq));
             done.gone += (wanted - letters.len()) as u64;
-            let room = options.max - done.sent as usize;
-            done.more = letters.len() > room;
-            letters.truncate(room);
-            let place = |(_, EventId { seq, .. }): &(_, EventId)| {
-                (found.settings.order.lane_of(&events[seq].key), *seq)
+            let capacity = options.max - done.sent as usize;
+            done.more = letters.len() > capacity;
+            letters.truncate(capacity);
+            let event_ref = |(_, EventId { seq, .. }): &(_, EventId)| {
+                (found.settings.order.partition_of(&events[seq].key), *seq)
             };
-            let edit = Edit::Requeue(letters.iter().map(place).collect());
+            let edit = Edit::Requeue(letters.iter().map(event_ref).collect());
             if !letters.is_empty() && !self.edit(group, found.tail.last.generation, edit).await? {
                 return Err(changed_meanwhile());
             }

@@ -143,7 +143,7 @@ impl Stream {
         }
         let destroyed = async {
             let _pass = self.shared.enter()?;
-            self.shared.end_life().await
+            self.shared.end_incarnation().await
         };
         destroyed.await.map_err(|error: Error| error.at("stream.destroy", self.name()))
     }
@@ -181,6 +181,6 @@ fn describe(name: String, group: &Group, last: u64, first: u64, now: u64) -> Gro
         lag: group.lag(first, last),
         pending: group.pending(),
         oldest_pending: group.oldest().map(|since| Duration::from_millis(now.saturating_sub(since))),
-        consumers: members.filter(|member| member.lives(now)).count(),
+        consumers: members.filter(|member| member.is_alive(now)).count(),
     }
 }

@@ -12,7 +12,7 @@ use ponos_model::stream::group::{Activity, ConsumerId, Group, Member, Pending};
 use ponos_model::stream::lineage::Lineage;
 use ponos_model::stream::record::EventId;
 use ponos_model::stream::settings::{Order, Settings, Start};
-use ponos_model::stream::why::Facts;
+use ponos_model::stream::why::GroupSnapshot;
 use ponos_model::{format, name};
 
 use crate::stream::Stream;
@@ -145,9 +145,9 @@ impl Found {
         id.seq > 0 && self.lineage.common(id).is_some_and(|common| common.seq == id.seq)
     }
 
-    fn facts(&self, now: u64) -> Facts<'_> {
+    fn snapshot(&self, now: u64) -> GroupSnapshot<'_> {
         let Self { group, settings, tail, lineage } = self;
-        Facts { group, settings, lineage, first: tail.first, last: tail.last, now }
+        GroupSnapshot { group, settings, lineage, first: tail.first, last: tail.last, now }
     }
 
     fn oldest(&self, max: usize, wanted: impl Fn(&Pending) -> bool) -> Vec<Pending> {
@@ -213,7 +213,7 @@ impl Stream {
         };
         let (found, published) = self.call("stream.group", read).await?;
         let now = self.shared.engine.now();
-        let living = found.group.members().iter().filter(|(_, member)| member.lives(now));
+        let living = found.group.members().iter().filter(|(_, member)| member.is_alive(now));
         let settings = &found.settings;
         let order = match settings.order {
             Order::None => "none",
@@ -224,14 +224,14 @@ impl Stream {
             name: group.to_owned(),
             topics: settings.topics.patterns().map(Into::into).collect(),
             order: order.to_owned(),
-            partitions: found.group.lanes().len(),
+            partitions: found.group.partitions().len(),
             ack_wait: Duration::from_millis(settings.ack_wait),
             backoff: settings.backoff.iter().copied().map(Duration::from_millis).collect(),
             max_deliver: settings.max_deliver,
             dead_letter: Some(settings.dead_letter.clone()).filter(|name| !name.is_empty()),
             paused: found.group.control().is_paused,
             position: found.id(found.group.floor()),
-            causes: found.facts(now).causes(),
+            causes: found.snapshot(now).causes(),
             oldest: Duration::from_millis(published.map_or(0, |at| now.saturating_sub(at))),
             consumers: living.map(ConsumerInfo::new).collect(),
         })
@@ -291,25 +291,26 @@ impl Stream {
         }
         self.call("stream.why", async {
             let found = self.find(group).await?;
-            let facts = found.facts(self.shared.engine.now());
+            let snapshot = found.snapshot(self.shared.engine.now());
             let settings = &found.settings;
-            let Some(id) = event else { return Ok(facts.of_group()) };
+            let Some(id) = event else { return Ok(snapshot.of_group()) };
             if !found.has(id) {
                 return Err(Error::not_found(format!(
                     "the stream has no event {}",
-                    self.shared.whole_id(id)
+                    self.shared.global_id(id)
                 )));
             }
             let page = self.read_on(&mut { id.seq }, 1).await?.unwrap_or_default();
             let record = page.first().filter(|event| event.id.seq == id.seq).map(|event| &event.record);
             let (key, order) = (record.map_or("", |record| record.key()), settings.order);
-            let lane = settings.lanes().map(|_| order.lane_of(key));
-            let mut earlier = found.oldest(MOST, |other| Some(other.lane) == lane && other.seq < id.seq);
+            let partition = settings.partitions().map(|_| order.partition_of(key));
+            let mut earlier =
+                found.oldest(MOST, |other| Some(other.partition) == partition && other.seq < id.seq);
             if let Order::ByKey(_) = order {
                 let events = self.summaries(earlier.iter().map(|other| other.seq).collect()).await?;
                 earlier.retain(|other| events.get(&other.seq).is_some_and(|other| other.key == key));
             }
-            Ok(facts.of_event(id.seq, record, &earlier))
+            Ok(snapshot.of_event(id.seq, record, &earlier))
         })
         .await
     }

@@ -39,7 +39,7 @@ impl Parted {
         let mut all = Vec::new();
         for (part, events) in self.streams.iter().zip(lists) {
             all.extend(
-                events.into_iter().map(|event| PendingEvent { id: part.shared.whole_id(event.id), ..event }),
+                events.into_iter().map(|event| PendingEvent { id: part.shared.global_id(event.id), ..event }),
             );
         }
         all.sort_by_key(|event| Reverse(event.age));
@@ -67,9 +67,9 @@ fn placed(part: &Stream, mut why: Why) -> Why {
     if let Some(subject) = &mut why.subject
         && let Ok(id) = subject.parse()
     {
-        let whole_id = part.shared.whole_id(id).to_string();
-        why.reason = why.reason.replacen(subject.as_str(), &whole_id, 1);
-        *subject = whole_id;
+        let global_id = part.shared.global_id(id).to_string();
+        why.reason = why.reason.replacen(subject.as_str(), &global_id, 1);
+        *subject = global_id;
     }
     if let Some(part) = part.shared.part
         && !matches!(why.cause, WaitCause::Nothing | WaitCause::Paused | WaitCause::NoWorker)

@@ -2,7 +2,7 @@
 
 use std::sync::atomic::Ordering::Relaxed;
 
-use ponos_engine::stream::StreamSink;
+use ponos_engine::stream::StreamListener;
 use ponos_model::error::{Error, Result};
 use ponos_model::stream::bookmark;
 use ponos_model::stream::record::EventId;
@@ -24,8 +24,8 @@ impl Shared {
     }
 
     /// The id that programs see.
-    pub(in crate::stream) fn whole_id(&self, id: EventId) -> EventId {
-        self.part.map_or(id, |part| bookmark::whole_id(part.index, id))
+    pub(in crate::stream) fn global_id(&self, id: EventId) -> EventId {
+        self.part.map_or(id, |part| bookmark::global_id(part.index, id))
     }
 
     /// The reverse; `None` for an id of another part.
@@ -34,12 +34,12 @@ impl Shared {
         bookmark::split_id(id).filter(|(index, _)| *index == part.index).map(|(_, id)| id)
     }
 
-    pub(super) fn whole_event(&self, event: Event) -> Event {
-        Event { id: self.whole_id(event.id), ..event }
+    pub(super) fn global_event(&self, event: Event) -> Event {
+        Event { id: self.global_id(event.id), ..event }
     }
 
     /// An item with the ids that programs see.
-    pub(in crate::stream) fn whole_item<E>(
+    pub(in crate::stream) fn global_item<E>(
         &self,
         mut item: Item<E>,
         event_of: impl FnOnce(&mut E) -> &mut Event,
@@ -47,11 +47,11 @@ impl Shared {
         match &mut item {
             Item::Event(given) => {
                 let event = event_of(given);
-                event.id = self.whole_id(event.id);
+                event.id = self.global_id(event.id);
             }
             Item::Gap(gap) => {
-                gap.first_missing = self.whole_id(gap.first_missing);
-                gap.next = self.whole_id(gap.next);
+                gap.first_missing = self.global_id(gap.first_missing);
+                gap.next = self.global_id(gap.next);
             }
             Item::Deleted => {}
         }

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, OnceLock, Weak};
 
-use ponos_engine::stream::{Joined, StreamEngine, StreamId, StreamSink, Tail};
+use ponos_engine::stream::{Joined, StreamEngine, StreamId, StreamListener, Tail};
 use ponos_engine::{Engine, Reply};
 use ponos_model::error::Result;
 use ponos_model::stream::group::{Edit, Group};
@@ -14,7 +14,7 @@ use ponos_model::stream::settings::{Settings, Start};
 pub(super) struct LazyLink {
     pub(super) engine: Arc<dyn Engine>,
     pub(super) id: StreamId,
-    pub(super) sink: Weak<dyn StreamSink>,
+    pub(super) sink: Weak<dyn StreamListener>,
     pub(super) is_inspected: bool,
     pub(super) link: OnceLock<Arc<dyn StreamEngine>>,
     /// Callers pass in the order of their arrival, which is the order of their events.
@@ -23,7 +23,7 @@ pub(super) struct LazyLink {
 
 impl LazyLink {
     async fn attach(&self) -> Result<&dyn StreamEngine> {
-        let _turn = self.attaching.lock().await;
+        let _guard = self.attaching.lock().await;
         if let Some(link) = self.link.get() {
             return Ok(&**link);
         }

@@ -32,7 +32,7 @@ impl Parted {
             let Some(walk) = open.min_by_key(|walk| walk.page[0].at) else { break };
             let event = walk.page.pop_front().expect("its page is not empty");
             bytes += event.record.packed().len();
-            events.push(walk.part.shared.whole_event(event));
+            events.push(walk.part.shared.global_event(event));
             walk.refill(step).await.map_err(|error| walk.part.shared.explain(error))?;
         }
         Ok(events)

@@ -10,7 +10,7 @@ use super::directory::{SHARD_PATIENCE, create_empty};
 use crate::stream::{Shared, Stream};
 
 impl Parted {
-    /// A write may have begun a life of the stream. It is done, so this fails only if nobody would ever see it.
+    /// A write may have begun an incarnation of the stream. It is done, so this fails only if nobody would ever see it.
     #[boxed]
     pub(super) async fn after_creation(&self) -> Result<()> {
         let completing = async {

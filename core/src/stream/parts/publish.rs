@@ -107,5 +107,5 @@ impl Parted {
 }
 
 fn named(part: &Stream, published: Published) -> Published {
-    Published { id: published.id.map(|id| part.shared.whole_id(id)), ..published }
+    Published { id: published.id.map(|id| part.shared.global_id(id)), ..published }
 }

@@ -20,7 +20,7 @@ use crate::stream::reader::LogReader;
 use crate::stream::{Item, ReaderOptions, Stream};
 
 pub(in crate::stream) struct PartedReader {
-    whole: Stream,
+    parted: Stream,
     /// The lock only makes the futures `Sync`, as a reader is.
     slots: Mutex<Vec<Slot>>,
     /// In each part: behind the last item that the program has got.
@@ -42,7 +42,7 @@ enum Slot {
 
 impl std::fmt::Debug for PartedReader {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "PartedReader({:?} at {})", self.whole.name(), self.bookmark())
+        write!(out, "PartedReader({:?} at {})", self.parted.name(), self.bookmark())
     }
 }
 
@@ -50,7 +50,7 @@ impl Parted {
     #[boxed]
     pub(in crate::stream) async fn reader(
         &self,
-        whole: &Stream,
+        parted: &Stream,
         options: ReaderOptions,
     ) -> Result<PartedReader> {
         options.check()?;
@@ -64,7 +64,7 @@ impl Parted {
         } else {
             opened.into_iter().map(|reader| reader.map(Some)).collect::<Result<_>>()?
         };
-        let tasks = Tasks::new().ok_or_else(|| whole.shared.closed())?;
+        let tasks = Tasks::new().ok_or_else(|| parted.shared.closed())?;
         let mut slots = Vec::new();
         let mut positions = Vec::new();
         for (part, reader) in self.streams.iter().zip(readers) {
@@ -80,7 +80,7 @@ impl Parted {
         }
         let deletions = Deletions::default();
         Ok(PartedReader {
-            whole: whole.clone(),
+            parted: parted.clone(),
             slots: Mutex::new(slots),
             positions,
             deletions,
@@ -148,7 +148,7 @@ impl PartedReader {
     pub(super) fn split(self) -> Vec<(Self, u64)> {
         let single = |(slot, position): (Slot, EventId)| {
             let reader = Self {
-                whole: self.whole.clone(),
+                parted: self.parted.clone(),
                 slots: Mutex::new(vec![slot]),
                 positions: vec![position],
                 deletions: Deletions::default(),
@@ -209,7 +209,7 @@ impl PartedReader {
         let Slot::Idle(reader) = &mut self.slots.get_mut()[index] else { return None };
         let item = reader.take_next()?;
         self.positions[index] = reader.position();
-        let item = reader.shared.whole_item(item, |event| event);
+        let item = reader.shared.global_item(item, |event| event);
         self.deletions.admits(&item, index, self.positions.len()).then_some(item)
     }
 
@@ -222,6 +222,6 @@ impl PartedReader {
     }
 
     pub(in crate::stream) fn has_max_age(&self) -> bool {
-        self.whole.shared.known_expired_before().is_some()
+        self.parted.shared.known_expired_before().is_some()
     }
 }

@@ -99,8 +99,8 @@ impl PartedServing {
             return Ok(false);
         }
         for sink in self.sink.joined() {
-            if let Entry::Vacant(place) = state.consumers.entry(sink.part_index()) {
-                let consumer = place.insert(self.starter.start(sink.clone())?);
+            if let Entry::Vacant(vacant) = state.consumers.entry(sink.part_index()) {
+                let consumer = vacant.insert(self.starter.start(sink.clone())?);
                 state.fetching.push((sink.part_index(), consumer.clone()));
             }
         }
@@ -180,7 +180,7 @@ impl PartedServing {
     pub(in crate::stream) fn fetch(&self, most: usize) -> Option<Fetched<Delivery>> {
         let State { fetching, numbers, .. } = &mut *self.state.lock();
         let mut all = Fetched { first: numbers.next, begins: Vec::new(), ends: Vec::new() };
-        // Each is asked, also without room: its watchdog takes a fetch as the sign of life.
+        // Each is asked, also without capacity: its watchdog takes a fetch as the sign of life.
         fetching.retain(|(index, consumer)| {
             let Some(Fetched { first, begins, ends }) = consumer.fetch(most - all.begins.len()) else {
                 return false;

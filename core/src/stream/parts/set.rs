@@ -10,7 +10,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use parking_lot::Mutex;
 use ponos_base::time;
-use ponos_engine::stream::{StreamId, StreamSink};
+use ponos_engine::stream::{StreamId, StreamListener};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_model::parts::Part;
@@ -56,12 +56,12 @@ impl DirectoryLink {
     /// Opens the whole stream, without a call to the engine.
     pub(crate) fn open_parts(&self, directory: &Directory, is_inspected: bool) -> Result<Arc<Shared>> {
         let id = StreamId { codec: directory.codec.clone(), ..self.id.clone() };
-        let mut whole = self.unattached(id.clone(), is_inspected)?;
+        let mut parted = self.unattached(id.clone(), is_inspected)?;
         let open = |part: Part| {
             let mut shared =
                 self.unattached(StreamId { scope: part.scope(&id.scope), ..id.clone() }, is_inspected)?;
             shared.part = Some(part);
-            shared.meters = whole.meters.clone();
+            shared.meters = parted.meters.clone();
             let object = OpenObject::new(shared.started(), &self.client);
             let anchor = object.handle().expect("a new object is open");
             Ok(OpenPart { object, anchor, confirmed_generation: 0.into(), is_missing: false.into() })
@@ -73,14 +73,14 @@ impl DirectoryLink {
             parts,
             turn: Mutex::default(),
         });
-        whole.tasks.spawn(keep_checking(Arc::downgrade(&set)));
-        whole.parts = Some(set);
-        Ok(Arc::new(whole))
+        parted.tasks.spawn(keep_checking(Arc::downgrade(&set)));
+        parted.parts = Some(set);
+        Ok(Arc::new(parted))
     }
 
     fn unattached(&self, id: StreamId, is_inspected: bool) -> Result<Shared> {
         let local = Arc::new(LocalStream::default());
-        let sink: Arc<dyn StreamSink> = local.clone();
+        let sink: Arc<dyn StreamListener> = local.clone();
         let link = LazyLink {
             engine: self.client.engine.clone(),
             id: id.clone(),

@@ -23,12 +23,12 @@ use crate::stream::{Delivery, Item, SinkOptions, Stream, Ticket};
 /// `prefetch` is divided among the parts, but not below this: small claims cost the server more for each event.
 const MIN_PREFETCH_EVENTS: usize = 64;
 
-/// How often a full sink looks for room. The end of a lease makes some, and nothing reports that.
+/// How often a full sink looks for capacity. The end of a lease makes some, and nothing reports that.
 const LEASE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 pub(in crate::stream) struct PartedSink {
     /// Keeps the stream open in its client.
-    whole: Stream,
+    parted: Stream,
     /// That of a missing part is set when the part is back. At least one is set from the start.
     sinks: Vec<OnceLock<LogSink>>,
     max_in_flight: usize,
@@ -52,16 +52,16 @@ impl Parted {
     #[boxed]
     pub(in crate::stream) async fn sink(
         &self,
-        whole: &Stream,
+        parted: &Stream,
         group: &str,
         options: &SinkOptions,
     ) -> Result<Arc<PartedSink>> {
         name::check(group)?;
-        let wanted = whole.check_sink(options, &Settings::default())?;
+        let wanted = parted.check_sink(options, &Settings::default())?;
         if wanted.order == Order::Total {
             return Err(refusal("total order", "its parts deliver independently: order by key"));
         }
-        let began = whole.shared.engine.now();
+        let began = parted.shared.engine.now();
         let is_there = self.parts_for_joining(group).await?;
         let starts = match options.from {
             // The group exists. If a missing part lacks it all the same, it must not skip what is published meanwhile.
@@ -77,7 +77,7 @@ impl Parted {
             options.prefetch.div_ceil(starts.len()).max(options.prefetch.clamp(1, MIN_PREFETCH_EVENTS));
         let options_of =
             |part: &Stream| options.clone().in_one_part(starts[part.shared.part_index()]).prefetch(prefetch);
-        let sink = PartedSink::new(whole, options.max_in_flight)?;
+        let sink = PartedSink::new(parted, options.max_in_flight)?;
         let (present, missing): (Vec<_>, Vec<_>) =
             self.streams.iter().partition(|part| is_there[part.shared.part_index()]);
         // One part decides first, so that consumers that race with different options leave the same ones in all.
@@ -117,32 +117,32 @@ impl Parted {
 
 #[boxed]
 async fn join_later(
-    whole: Weak<PartedSink>,
+    parted: Weak<PartedSink>,
     part: Stream,
     group: String,
     options: SinkOptions,
     settings: Settings,
 ) {
     let joined = when_back(|| part.open_sink(&group, options.clone(), &settings)).await;
-    let Some(whole) = whole.upgrade() else { return };
+    let Some(parted) = parted.upgrade() else { return };
     match joined {
-        Ok((sink, _)) => whole.add(part.shared.part_index(), sink),
+        Ok((sink, _)) => parted.add(part.shared.part_index(), sink),
         Err(error) => {
-            whole.state.lock().failure = Some(error).filter(|error| error.kind() != ErrorKind::Closed);
-            whole.leave();
+            parted.state.lock().failure = Some(error).filter(|error| error.kind() != ErrorKind::Closed);
+            parted.leave();
         }
     }
 }
 
 impl PartedSink {
-    fn new(whole: &Stream, max_in_flight: usize) -> Result<Arc<Self>> {
+    fn new(parted: &Stream, max_in_flight: usize) -> Result<Arc<Self>> {
         Ok(Arc::new(Self {
-            whole: whole.clone(),
-            sinks: (0..whole.parts()).map(|_| OnceLock::new()).collect(),
+            parted: parted.clone(),
+            sinks: (0..parted.parts()).map(|_| OnceLock::new()).collect(),
             max_in_flight,
             state: Mutex::default(),
             changed: Arc::default(),
-            joins: Tasks::new().ok_or_else(|| whole.shared.closed())?,
+            joins: Tasks::new().ok_or_else(|| parted.shared.closed())?,
         }))
     }
 
@@ -170,7 +170,7 @@ impl PartedSink {
     }
 
     pub(super) fn parts(&self) -> usize {
-        self.whole.parts()
+        self.parted.parts()
     }
 
     pub(super) fn joined(&self) -> impl Iterator<Item = &LogSink> {
@@ -190,7 +190,7 @@ impl PartedSink {
     }
 
     /// How many more events the program may get.
-    fn room(&self) -> usize {
+    fn capacity(&self) -> usize {
         self.max_in_flight.saturating_sub(self.joined().map(|sink| sink.buffer().in_flight()).sum())
     }
 
@@ -205,7 +205,7 @@ impl PartedSink {
             if self.is_ending() {
                 return;
             }
-            if self.room() == 0 {
+            if self.capacity() == 0 {
                 tokio::select! {
                     biased;
                     () = changed => {}
@@ -254,7 +254,7 @@ impl PartedSink {
         }
         let mut state = self.state.lock();
         let count = self.sinks.len();
-        let most = max.max(1).min(self.room());
+        let most = max.max(1).min(self.capacity());
         if most == 0 {
             return Some(Ok(Vec::new()));
         }

@@ -9,7 +9,7 @@ use ponos_model::stream::settings::Start;
 use super::{Parted, refusal};
 use crate::stream::Stream;
 use crate::stream::inspect::reads::STEP;
-use crate::stream::reader::other_life;
+use crate::stream::reader::other_incarnation;
 
 impl Parted {
     /// A bookmark counts before `start`.
@@ -25,7 +25,7 @@ impl Parted {
                 "start behind one id",
                 "that has no place in the other parts: use a time, or the position of a reader (in Rust, its bookmark)",
             )),
-            Start::Behind(id) if id != EventId::default() => Err(other_life(id)),
+            Start::Behind(id) if id != EventId::default() => Err(other_incarnation(id)),
             Start::Last(events) => self.before_last(events).await,
             _ => Ok(vec![start; count]),
         }

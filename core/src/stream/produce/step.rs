@@ -7,7 +7,7 @@ use ponos_base::time::Instant;
 use ponos_engine::step::{Home, Settlement};
 use ponos_engine::stream::StreamId;
 use ponos_model::error::{Error, ErrorKind, Result};
-use ponos_model::stream::group::{ConsumerId, Place};
+use ponos_model::stream::group::{ConsumerId, EventRef};
 use ponos_model::stream::log::{Publish, Retention, Verdict};
 use ponos_model::stream::record::EventId;
 
@@ -87,7 +87,7 @@ pub(crate) struct Ack<'a> {
     pub(crate) group: &'a str,
     pub(crate) membership: u64,
     pub(crate) consumer: ConsumerId,
-    pub(crate) place: Place,
+    pub(crate) event_ref: EventRef,
 }
 
 impl Ack<'_> {
@@ -117,16 +117,16 @@ impl Ack<'_> {
     where
         F: Future<Output = Result<()>>,
     {
-        let Self { buffer, membership, place, .. } = *self;
-        buffer.reserve(membership, place)?;
+        let Self { buffer, membership, event_ref, .. } = *self;
+        buffer.reserve(membership, event_ref)?;
         let mut reserved = Reserved(Some(self));
         let done = step(self.settlement(), buffer.is_given()).await;
         reserved.0 = None;
         match &done {
-            Ok(()) => buffer.settled(membership, place, true),
-            Err(error) if error.kind() == ErrorKind::Fenced => buffer.settled(membership, place, false),
+            Ok(()) => buffer.settled(membership, event_ref, true),
+            Err(error) if error.kind() == ErrorKind::Fenced => buffer.settled(membership, event_ref, false),
             // It may get another answer; if the step was done after all, the group will say so then.
-            Err(error) => buffer.unreserve(membership, place, error.maybe_applied()),
+            Err(error) => buffer.unreserve(membership, event_ref, error.maybe_applied()),
         }
         done
     }
@@ -136,7 +136,7 @@ impl Ack<'_> {
             stream: self.stream().to_owned(),
             group: self.group.to_owned(),
             consumer: self.consumer,
-            event: self.place,
+            event: self.event_ref,
         }
     }
 }
@@ -147,7 +147,7 @@ struct Reserved<'a>(Option<&'a Ack<'a>>);
 impl Drop for Reserved<'_> {
     fn drop(&mut self) {
         if let Some(ack) = self.0 {
-            ack.buffer.unreserve(ack.membership, ack.place, true);
+            ack.buffer.unreserve(ack.membership, ack.event_ref, true);
         }
     }
 }

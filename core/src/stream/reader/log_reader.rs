@@ -8,7 +8,7 @@ use ponos_base::rt::set;
 use ponos_base::time::{self, Instant};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
-use ponos_model::stream::cursor::{Cursor, Gap, Step, Turn};
+use ponos_model::stream::cursor::{Cursor, Gap, Step, Transition};
 use ponos_model::stream::record::{Batch, EventId};
 use ponos_model::stream::topic::Topics;
 use tokio::sync::watch;
@@ -174,7 +174,7 @@ impl LogReader {
             self.cursor = Cursor::behind(EventId { generation: known.over, seq: 0 });
         }
         if known.last.generation != self.cursor.generation {
-            return self.turn(known.last.generation).await;
+            return self.enter_generation(known.last.generation).await;
         }
         if known.last.seq <= self.cursor.at.seq {
             if self.items.is_empty() {
@@ -218,18 +218,18 @@ impl LogReader {
     }
 
     /// The stream is in another generation now: finds out what is left of what was seen here.
-    async fn turn(&mut self, generation: u64) -> Result<()> {
+    async fn enter_generation(&mut self, generation: u64) -> Result<()> {
         let common = match (self.cursor.at.generation, generation) {
             (0, _) | (_, 0) => None,
-            _ => match self.patient(self.shared.trace(self.cursor.place()).await).await? {
+            _ => match self.patient(self.shared.trace(self.cursor.position()).await).await? {
                 Some(common) => common,
                 None => return Ok(()),
             },
         };
-        match self.cursor.turn(common, generation) {
-            Turn::On => {}
-            Turn::Back(gap) => self.items.push_back(Item::Gap(gap)),
-            Turn::Ended => self.items.push_back(Item::Deleted),
+        match self.cursor.enter_generation(common, generation) {
+            Transition::On => {}
+            Transition::Back(gap) => self.items.push_back(Item::Gap(gap)),
+            Transition::Ended => self.items.push_back(Item::Deleted),
         }
         Ok(())
     }

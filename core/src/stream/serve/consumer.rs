@@ -70,7 +70,7 @@ impl Starter {
             answers: Default::default(),
             end: Default::default(),
         });
-        consumer.tasks.spawn(Life(consumer.clone()).run());
+        consumer.tasks.spawn(EndGuard(consumer.clone()).run());
         if let Some(dispatch) = &self.dispatch {
             dispatch(&consumer);
         }
@@ -79,9 +79,9 @@ impl Starter {
 }
 
 /// Ends a consumer, however its task ends.
-struct Life(Arc<Consumer>);
+struct EndGuard(Arc<Consumer>);
 
-impl Drop for Life {
+impl Drop for EndGuard {
     fn drop(&mut self) {
         let consumer = &self.0;
         consumer.runtime.end();
@@ -94,7 +94,7 @@ impl Drop for Life {
     }
 }
 
-impl Life {
+impl EndGuard {
     /// Serves until it is closed or the sink has ended, and leaves the group.
     #[boxed]
     async fn run(self) {
@@ -164,15 +164,15 @@ impl Consumer {
 
     /// Waits until a handler could begin.
     pub(super) async fn has_work(&self) {
-        self.runtime.until(Condition::HasRoom).await;
+        self.runtime.until(Condition::HasCapacity).await;
         self.member.until_granted().await;
         self.sink.ready().await;
     }
 
     /// At most so many events. No handler gets a gap or a deletion.
-    pub(super) fn take(&self, room: usize) -> impl Iterator<Item = Delivery> {
+    pub(super) fn take(&self, capacity: usize) -> impl Iterator<Item = Delivery> {
         let group = self.sink.group();
-        self.member.take(&self.sink, room).into_iter().filter_map(move |item| {
+        self.member.take(&self.sink, capacity).into_iter().filter_map(move |item| {
             match item {
                 Item::Event(event) => return Some(event),
                 Item::Gap(gap) => tracing::warn!(
@@ -197,7 +197,9 @@ impl Consumer {
         loop {
             self.has_work().await;
             let admitted: Vec<_> = self.runtime.with(|calls| {
-                self.take(calls.room()).map(|event| (event, self.runtime.admit_to(calls, TERMS))).collect()
+                self.take(calls.capacity())
+                    .map(|event| (event, self.runtime.admit_to(calls, TERMS)))
+                    .collect()
             });
             for (event, permit) in admitted {
                 let handler = handler.clone();
@@ -220,7 +222,7 @@ impl Consumer {
     {
         let began = time::now();
         let ended = permit.call.unless_interrupted(pin!(permit.call.run(event.clone(), handler))).await;
-        // After an interrupt it keeps its permit, so that `Life` counts it as abandoned.
+        // After an interrupt it keeps its permit, so that `EndGuard` counts it as abandoned.
         let Ok(ended) = ended else { return pending().await };
         let level = permit.call.cancellation.level();
         if let Some(error) = ended.as_ref().err().filter(|_| !must_stop(level)) {

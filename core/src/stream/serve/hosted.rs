@@ -59,13 +59,13 @@ impl Consumer {
     pub(in crate::stream) async fn ready(&self) {
         tokio::select! {
             biased;
-            () = self.runtime.until(Condition::HasNews) => {}
+            () = self.runtime.until(Condition::HasChanges) => {}
             () = self.has_work() => {}
         }
     }
 
     pub(in crate::stream) fn fetch(&self, most: usize) -> Option<Fetched<Delivery>> {
-        self.runtime.fetch(most, |room| self.take(room).map(|event| (TERMS, event)).collect())
+        self.runtime.fetch(most, |capacity| self.take(capacity).map(|event| (TERMS, event)).collect())
     }
 
     pub(in crate::stream) fn reply(&self, ended: Vec<(u64, End)>) {

@@ -29,13 +29,13 @@ impl LogSink {
         self.inner.shared.part_index()
     }
 
-    pub(in crate::stream) fn belong_to(&self, whole: &Arc<PartedSink>) {
-        self.inner.whole.get_or_init(|| Arc::downgrade(whole));
+    pub(in crate::stream) fn belong_to(&self, parted: &Arc<PartedSink>) {
+        self.inner.parted.get_or_init(|| Arc::downgrade(parted));
     }
 
     /// Reads the `ack_wait` of its group, which an edit may change. It does not keep the sink open.
     pub(in crate::stream) fn ack_wait(&self) -> Duration {
-        Duration::from_millis(self.inner.buffer.with(|held| held.consumer.ack_wait()))
+        Duration::from_millis(self.inner.buffer.with(|contents| contents.consumer.ack_wait()))
     }
 
     pub(in crate::stream) fn stream_has_ttl(&self) -> bool {
@@ -86,9 +86,9 @@ impl LogSink {
     }
 
     fn delivery(&self, item: Item<Delivered>) -> Item<Delivery> {
-        let item = self.inner.shared.whole_item(item, |delivered| &mut delivered.event);
-        item.map(|Delivered { event, place, count, membership, consumer }| {
-            let ticket = Ticket { membership, consumer, place };
+        let item = self.inner.shared.global_item(item, |delivered| &mut delivered.event);
+        item.map(|Delivered { event, event_ref, count, membership, consumer }| {
+            let ticket = Ticket { membership, consumer, place: event_ref };
             Delivery { event, ticket, count, inner: self.inner.clone() }
         })
     }

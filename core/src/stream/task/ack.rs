@@ -10,13 +10,13 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_model::hash;
 use ponos_model::stream::consumer::{self, Handed};
-use ponos_model::stream::group::{Answer, LaneId, Request, Run, Settling};
+use ponos_model::stream::group::{Answer, PartitionId, Request, Run, Settling};
 use ponos_model::stream::log::{Item, Publish, Retention};
 use ponos_model::stream::record::{Draft, Record};
 use ponos_model::stream::settings::Order;
 use ponos_store::object::{Kind, Object};
 
-use super::{Task, Turn};
+use super::{Progress, Task};
 use crate::expiry::PolicyTracker;
 use crate::stream::acks::{AckKind, PendingAck};
 use crate::stream::buffer::too_late;
@@ -30,24 +30,24 @@ const LONGEST_TEXT: usize = 1_000;
 
 impl Task {
     /// Sends all answers that there are.
-    pub(super) async fn settle(&mut self) -> Result<Turn> {
-        if self.confirm().await? == Turn::Fenced {
-            return Ok(Turn::Fenced);
+    pub(super) async fn settle(&mut self) -> Result<Progress> {
+        if self.confirm().await? == Progress::Fenced {
+            return Ok(Progress::Fenced);
         }
         let acks = self.acks();
         if acks.is_empty() {
-            return Ok(Turn::Idle);
+            return Ok(Progress::Idle);
         }
         let (dead, mut others): (Vec<_>, Vec<_>) =
             acks.into_iter().partition(|ack| matches!(ack.fate, AckKind::Dead { .. }));
         let mut dead = dead.into_iter();
         while let Some(ack) = dead.next() {
             match self.dead_letter(&ack).await {
-                Ok(Turn::Fenced) => {
+                Ok(Progress::Fenced) => {
                     ack.tell(Err(too_late()));
                     others.extend(dead);
                     others.into_iter().for_each(|ack| ack.tell(Err(too_late())));
-                    return Ok(Turn::Fenced);
+                    return Ok(Progress::Fenced);
                 }
                 Ok(_) => ack.tell(Ok(())),
                 Err(error) => {
@@ -76,7 +76,7 @@ impl Task {
         let exhausted = |ack: &mut PendingAck| {
             let counts = matches!(ack.fate, AckKind::Back(_) | AckKind::Failed(_));
             let is_worn =
-                |event: &Handed| event.count.saturating_sub(self.crashes(event.place).count) >= most;
+                |event: &Handed| event.count.saturating_sub(self.crashes(event.event_ref).count) >= most;
             let worn = ack.events.extract_if(.., |event| counts && is_worn(event));
             let error = if let AckKind::Failed(error) = &ack.fate { error.as_str() } else { "" };
             let fate = AckKind::Dead { reason: EXHAUSTED.to_owned(), error: error.to_owned() };
@@ -92,12 +92,12 @@ impl Task {
     }
 
     /// Sends answers of which none gives an event up.
-    async fn send(&mut self, acks: Vec<PendingAck>) -> Result<Turn> {
+    async fn send(&mut self, acks: Vec<PendingAck>) -> Result<Progress> {
         let now = self.shared.engine.now();
-        let mut parts = BTreeMap::<LaneId, Parts>::new();
+        let mut parts = BTreeMap::<PartitionId, Parts>::new();
         for ack in &acks {
-            for Handed { place: (lane, seq), count } in ack.events.iter().copied() {
-                let part = parts.entry(lane).or_default();
+            for Handed { event_ref: (partition, seq), count } in ack.events.iter().copied() {
+                let part = parts.entry(partition).or_default();
                 let backoff = &self.settings.backoff;
                 let pause = match &ack.fate {
                     AckKind::Back(after) => after.unwrap_or_else(|| consumer::pause(backoff, count)),
@@ -116,11 +116,11 @@ impl Task {
                 };
                 let due = if pause == 0 { 0 } else { now.saturating_add(pause) };
                 // An event that has expired must not hold up the others of its key.
-                part.back.push((seq, due.min(self.expiry_of((lane, seq)).unwrap_or(due))));
+                part.back.push((seq, due.min(self.expiry_of((partition, seq)).unwrap_or(due))));
             }
         }
-        let parts = parts.into_iter().map(|(lane, part)| part.settling(lane)).collect();
-        let answer = match self.apply(Request::Settle { parts, whole: false }).await {
+        let parts = parts.into_iter().map(|(partition, part)| part.settling(partition)).collect();
+        let answer = match self.apply(Request::Settle { parts, is_atomic: false }).await {
             Ok(answer) => answer,
             Err(error) => {
                 self.buffer.keep_acks(acks);
@@ -130,7 +130,7 @@ impl Task {
         match answer {
             Answer::Fenced => {
                 acks.into_iter().for_each(|ack| ack.tell(Err(too_late())));
-                return Ok(Turn::Fenced);
+                return Ok(Progress::Fenced);
             }
             // While it is a member nobody else takes what it holds: what is not there, an earlier attempt has settled,
             // this one or a step. Which events are still to come is for the group to say.
@@ -141,21 +141,21 @@ impl Task {
         self.look |= acks.iter().any(|ack| ack.fate.comes_again());
         self.forget(&acks);
         acks.into_iter().for_each(|ack| ack.tell(Ok(())));
-        Ok(Turn::Worked)
+        Ok(Progress::Worked)
     }
 
     /// The group has these answers.
     fn forget(&mut self, acks: &[PendingAck]) {
-        let (ordered, order) = (self.settings.lanes().is_some(), self.settings.order);
-        self.buffer.with(|held| {
+        let (ordered, order) = (self.settings.partitions().is_some(), self.settings.order);
+        self.buffer.with(|contents| {
             for ack in acks {
-                for Handed { place, .. } in &ack.events {
-                    match (ack.fate.comes_again(), held.events.remove(place)) {
+                for Handed { event_ref, .. } in &ack.events {
+                    match (ack.fate.comes_again(), contents.events.remove(event_ref)) {
                         // Others of its key wait for it.
                         (true, Some(event)) if ordered => {
-                            held.consumer.returned(*place, Some(key(&event, order)));
+                            contents.consumer.returned(*event_ref, Some(key(&event, order)));
                         }
-                        _ => drop(held.consumer.settled(*place)),
+                        _ => drop(contents.consumer.settled(*event_ref)),
                     }
                 }
             }
@@ -164,19 +164,19 @@ impl Task {
 
     /// Gives events up: they go to the dead letter, and the group is done with them, in one step.
     #[boxed]
-    async fn dead_letter(&mut self, ack: &PendingAck) -> Result<Turn> {
-        let AckKind::Dead { reason, error } = &ack.fate else { return Ok(Turn::Worked) };
+    async fn dead_letter(&mut self, ack: &PendingAck) -> Result<Progress> {
+        let AckKind::Dead { reason, error } = &ack.fate else { return Ok(Progress::Worked) };
         self.refresh_dead_letter_policy().await?;
         for handed in &ack.events {
-            let event = self.buffer.with(|held| held.events.get(&handed.place).cloned());
+            let event = self.buffer.with(|contents| contents.events.get(&handed.event_ref).cloned());
             let Some(event) = event else { continue };
-            tracing::warn!(group = self.group, id = %self.shared.whole_id(event.id()), reason, "an event is given up");
+            tracing::warn!(group = self.group, id = %self.shared.global_id(event.id()), reason, "an event is given up");
             let step = self.burial(handed, &event, [("ponos-reason", reason), ("ponos-error", error)]);
             let burying = self.shared.engine.step(step);
             match time::within(self.shared.deadline(), "the dead letter", burying).await? {
                 // Not there: an earlier attempt has done it.
                 Outcome::Done { .. } | Outcome::GroupRefuses(Answer::Lost(_)) => {}
-                Outcome::GroupRefuses(_) => return Ok(Turn::Fenced),
+                Outcome::GroupRefuses(_) => return Ok(Progress::Fenced),
                 Outcome::StreamRefuses(refusal) => {
                     return Err(crate::stream::produce::publish::refused(refusal));
                 }
@@ -188,16 +188,16 @@ impl Task {
             if reason == EXHAUSTED && self.settings.dead_letter.is_empty() {
                 self.reported.count_drop(self.shared.engine.now());
             }
-            self.buffer.with(|held| {
-                held.events.remove(&handed.place);
-                held.consumer.settled(handed.place);
+            self.buffer.with(|contents| {
+                contents.events.remove(&handed.event_ref);
+                contents.consumer.settled(handed.event_ref);
             });
         }
         if let Some(dead_letters) = self.dead_letter_stream() {
             self.shared.note_dead_letter(dead_letters.name());
-            self.shared.client.janitor.visit_soon(dead_letters);
+            self.shared.client.expiry_task.visit_soon(dead_letters);
         }
-        Ok(Turn::Worked)
+        Ok(Progress::Worked)
     }
 
     fn dead_letter_stream(&self) -> Option<Object> {
@@ -205,31 +205,31 @@ impl Task {
         (!name.is_empty()).then(|| Object::new(&self.shared.id.scope, Kind::Stream, name, ""))
     }
 
-    /// Reads the settings of the stream of dead letters. If they have ended with its time to live, its next life gets them again.
+    /// Reads the settings of the stream of dead letters. If they have ended with its time to live, its next incarnation gets them again.
     #[boxed]
     pub(super) async fn refresh_dead_letter_policy(&mut self) -> Result<()> {
         let Some(stream) = self.dead_letter_stream() else { return Ok(()) };
         let known = self.dead_letter_policies.entry(self.settings.dead_letter.clone()).or_default();
         let tracker =
-            PolicyTracker::new(stream, self.shared.engine.clone(), self.shared.client.janitor.clone());
+            PolicyTracker::new(stream, self.shared.engine.clone(), self.shared.client.expiry_task.clone());
         *known = time::within(self.shared.deadline(), "the dead letter", tracker.fill_in(*known)).await?;
         Ok(())
     }
 
     fn burial(&self, handed: &Handed, event: &Event, why: [(&str, &String); 2]) -> Step {
-        let Handed { place, count } = *handed;
+        let Handed { event_ref, count } = *handed;
         let settle = Settlement {
             stream: self.shared.id.name.clone(),
             group: self.group.clone(),
             consumer: self.membership.consumer(),
-            event: place,
+            event: event_ref,
         };
         let mut publishes = Vec::new();
         if !self.settings.dead_letter.is_empty() {
             let about = [
                 ("ponos-stream", self.shared.id.name.clone()),
                 ("ponos-group", self.group.clone()),
-                ("ponos-id", self.shared.whole_id(event.id()).to_string()),
+                ("ponos-id", self.shared.global_id(event.id()).to_string()),
                 ("ponos-deliveries", count.to_string()),
             ];
             // What was said when it was given up before is over.
@@ -263,44 +263,44 @@ impl Task {
     }
 
     /// Lets others have what lies ready here and the program does not get to.
-    pub(super) async fn share(&mut self) -> Result<Turn> {
-        let lanes: Vec<LaneId> = self.lanes.keys().copied().collect();
+    pub(super) async fn share(&mut self) -> Result<Progress> {
+        let partitions: Vec<PartitionId> = self.partitions.keys().copied().collect();
         // Taken from here first: nobody is to get what is on its way to others.
-        let parts = self.buffer.with(|held| {
-            held.consumer.slow_down();
-            let take = |lane| {
-                let seqs: Vec<u64> = held.consumer.unread(lane).collect();
+        let parts = self.buffer.with(|contents| {
+            contents.consumer.slow_down();
+            let take = |partition| {
+                let seqs: Vec<u64> = contents.consumer.unread(partition).collect();
                 for seq in &seqs {
-                    held.consumer.settled((lane, *seq));
-                    held.events.remove(&(lane, *seq));
+                    contents.consumer.settled((partition, *seq));
+                    contents.events.remove(&(partition, *seq));
                 }
-                Settling { lane, unread: runs(seqs), ..Settling::default() }
+                Settling { partition, unread: runs(seqs), ..Settling::default() }
             };
-            lanes.into_iter().map(take).filter(Settling::returns).collect::<Vec<_>>()
+            partitions.into_iter().map(take).filter(Settling::returns).collect::<Vec<_>>()
         });
         if !parts.is_empty() {
-            self.apply(Request::Settle { parts, whole: false }).await?;
+            self.apply(Request::Settle { parts, is_atomic: false }).await?;
         }
         (self.look, self.pace.1) = (true, time::now());
-        Ok(Turn::Worked)
+        Ok(Progress::Worked)
     }
 
     /// Gives back what nobody has seen.
     pub(super) async fn give_back_unread(&self) -> Result<()> {
-        let lanes: Vec<LaneId> = self.lanes.keys().copied().collect();
-        let unread = |lane| {
-            let seqs = self.buffer.with(|held| held.consumer.unread(lane).collect());
-            Settling { lane, unread: runs(seqs), ..Settling::default() }
+        let partitions: Vec<PartitionId> = self.partitions.keys().copied().collect();
+        let unread = |partition| {
+            let seqs = self.buffer.with(|contents| contents.consumer.unread(partition).collect());
+            Settling { partition, unread: runs(seqs), ..Settling::default() }
         };
-        let parts: Vec<Settling> = lanes.into_iter().map(unread).filter(Settling::returns).collect();
+        let parts: Vec<Settling> = partitions.into_iter().map(unread).filter(Settling::returns).collect();
         if !parts.is_empty() {
-            self.apply(Request::Settle { parts, whole: false }).await?;
+            self.apply(Request::Settle { parts, is_atomic: false }).await?;
         }
         Ok(())
     }
 }
 
-/// What is settled of one lane, as it was handed in.
+/// What is settled of one partition, as it was handed in.
 #[derive(Default)]
 struct Parts {
     done: Vec<u64>,
@@ -310,9 +310,9 @@ struct Parts {
 }
 
 impl Parts {
-    fn settling(self, lane: LaneId) -> Settling {
+    fn settling(self, partition: PartitionId) -> Settling {
         Settling {
-            lane,
+            partition,
             done: runs(self.done),
             back: self.back,
             unread: runs(self.unread),

@@ -7,18 +7,18 @@ use ponos_base::time;
 use ponos_model::error::{Error, Result};
 use ponos_model::stream::consumer::Handed;
 use ponos_model::stream::cursor::{Cursor, Gap, Step};
-use ponos_model::stream::group::{Answer, LaneId, Place, Request, Run, Settling, Taking};
+use ponos_model::stream::group::{Answer, EventRef, PartitionId, Request, Run, Settling, Taking};
 use ponos_model::stream::record::{Batch, EventId, Record};
 
 use super::ack::{key, runs};
-use super::{AGAIN, Task, Turn};
+use super::{AGAIN, Progress, Task};
 use crate::stream::acks::{AckKind, PendingAck};
 use crate::stream::event::{Event, Item};
 
 /// How many events are read from the engine in one step.
 const PAGE: usize = 500;
 
-/// What of the log has been read and not gone through by all lanes.
+/// What of the log has been read and not gone through by all partitions.
 #[derive(Debug, Default)]
 pub(super) struct Scan {
     batches: VecDeque<Arc<Batch>>,
@@ -26,24 +26,24 @@ pub(super) struct Scan {
     first: u64,
 }
 
-/// What a turn will take, with the events themselves.
+/// What a round will take, with the events themselves.
 #[derive(Default)]
 pub(super) struct Claim {
-    lanes: BTreeMap<LaneId, Taking>,
-    pub(super) events: Vec<(Place, u32, Event)>,
+    partitions: BTreeMap<PartitionId, Taking>,
+    pub(super) events: Vec<(EventRef, u32, Event)>,
     /// New events that are taken before they are read.
     pub(super) unread: Option<Run>,
     /// Events that are taken and gone from the log.
-    gone: Vec<Place>,
+    gone: Vec<EventRef>,
     gaps: Vec<Gap>,
 }
 
 impl Claim {
     /// Events that are taken, and will not be delivered.
-    pub(super) fn lose(&mut self, generation: u64, places: Vec<Place>) {
-        let numbers = places.iter().map(|(_, seq)| *seq).collect();
+    pub(super) fn lose(&mut self, generation: u64, event_refs: Vec<EventRef>) {
+        let numbers = event_refs.iter().map(|(_, seq)| *seq).collect();
         runs(numbers).into_iter().for_each(|run| self.gap(generation, run));
-        self.gone.extend(places);
+        self.gone.extend(event_refs);
     }
 
     /// Events that cannot be had any more.
@@ -54,8 +54,8 @@ impl Claim {
 }
 
 impl Task {
-    /// Takes as many events as there is room for.
-    pub(super) async fn take(&mut self) -> Result<Turn> {
+    /// Takes as many events as there is capacity for.
+    pub(super) async fn take(&mut self) -> Result<Progress> {
         self.is_refused = false;
         let suspects = self.choose_suspects(self.shared.engine.now());
         let is_closed = suspects.is_empty() && self.shared.quarantine.is_closed();
@@ -63,34 +63,35 @@ impl Task {
         if self.is_paused || is_closed {
             self.seat.lock().waiting = None;
             self.gathered = u64::MAX; // no timer for events that become due
-            return Ok(Turn::Idle);
+            return Ok(Progress::Idle);
         }
-        let room = self.buffer.with(|held| held.consumer.wants());
-        let room_for_new = if self.leaves_new_events_to_others(room) { 0 } else { room };
-        // With order, what lies ready may all wait for one that came back: that one must always find room.
-        let room_again = if self.settings.lanes().is_some() { PAGE } else { room };
+        let capacity = self.buffer.with(|contents| contents.consumer.wants());
+        let capacity_for_new = if self.leaves_new_events_to_others(capacity) { 0 } else { capacity };
+        // With order, what lies ready may all wait for one that came back: that one must always find capacity.
+        let capacity_again = if self.settings.partitions().is_some() { PAGE } else { capacity };
         let mut claim = Claim::default();
-        if suspects.iter().any(|(place, count)| self.suspicion(*place, *count).is_last) {
-            self.gather_waiting(suspects, room_again.min(1), &mut claim).await?;
+        if suspects.iter().any(|(event_ref, count)| self.suspicion(*event_ref, *count).is_last) {
+            self.gather_waiting(suspects, capacity_again.min(1), &mut claim).await?;
         } else {
-            self.gather_waiting(suspects, room_again, &mut claim).await?;
-            self.gather_fresh(room_for_new.saturating_sub(claim.events.len()), &mut claim).await?;
+            self.gather_waiting(suspects, capacity_again, &mut claim).await?;
+            self.gather_fresh(capacity_for_new.saturating_sub(claim.events.len()), &mut claim).await?;
         }
-        let lanes: Vec<Taking> = claim.lanes.values().filter(|taking| taking.is_some()).cloned().collect();
-        if lanes.is_empty() {
-            return Ok(Turn::Idle);
+        let partitions: Vec<Taking> =
+            claim.partitions.values().filter(|taking| taking.is_some()).cloned().collect();
+        if partitions.is_empty() {
+            return Ok(Progress::Idle);
         }
         if let Some(until) = self.early_until(&claim).filter(|_| self.has_no_rival()) {
-            return self.take_at_once(lanes, claim, until).await;
+            return self.take_at_once(partitions, claim, until).await;
         }
         let asked = time::awake();
-        let answer = self.apply(Request::Take(lanes)).await?;
+        let answer = self.apply(Request::Take(partitions)).await?;
         self.note_request_time(time::awake() - asked);
         self.taken(answer, claim).await
     }
 
     /// Goes on with what the group says of a claim.
-    pub(super) async fn taken(&mut self, answer: Answer, mut claim: Claim) -> Result<Turn> {
+    pub(super) async fn taken(&mut self, answer: Answer, mut claim: Claim) -> Result<Progress> {
         match answer {
             Answer::Done => {
                 self.read_taken(&mut claim).await?;
@@ -98,52 +99,56 @@ impl Task {
                 let gone = self.apply_claim(claim);
                 self.pass_over(gone).await
             }
-            Answer::Moved(lanes) => {
-                for (lane, cursor) in lanes {
-                    let known = self.lanes.entry(lane).or_default();
+            Answer::Moved(partitions) => {
+                for (partition, cursor) in partitions {
+                    let known = self.partitions.entry(partition).or_default();
                     // The same cursor: what was waiting has gone.
                     self.look |= known.cursor == cursor;
                     known.cursor = cursor;
                 }
-                Ok(Turn::Worked)
+                Ok(Progress::Worked)
             }
-            Answer::Fenced | Answer::Lost(_) => Ok(Turn::Fenced),
+            Answer::Fenced | Answer::Lost(_) => Ok(Progress::Fenced),
         }
     }
 
     /// The events of a claim are this consumer's; gives those that are gone from the log.
-    pub(super) fn apply_claim(&mut self, claim: Claim) -> Vec<Place> {
-        for taking in claim.lanes.into_values() {
-            let lane = self.lanes.entry(taking.lane).or_default();
-            lane.cursor = taking.to;
-            lane.waiting.retain(|seq, _| !taking.again.contains(seq));
+    pub(super) fn apply_claim(&mut self, claim: Claim) -> Vec<EventRef> {
+        for taking in claim.partitions.into_values() {
+            let partition = self.partitions.entry(taking.partition).or_default();
+            partition.cursor = taking.to;
+            partition.waiting.retain(|seq, _| !taking.again.contains(seq));
         }
-        let (ordered, order) = (self.settings.lanes().is_some(), self.settings.order);
+        let (ordered, order) = (self.settings.partitions().is_some(), self.settings.order);
         let (most, mut exhausted) = (self.settings.max_deliver, Vec::new());
-        self.buffer.with(|held| {
-            held.news.extend(claim.gaps.into_iter().map(Item::Gap));
-            for place in &claim.gone {
-                held.consumer.settled(*place);
+        self.buffer.with(|contents| {
+            contents.gaps_and_deletions.extend(claim.gaps.into_iter().map(Item::Gap));
+            for event_ref in &claim.gone {
+                contents.consumer.settled(*event_ref);
             }
-            for (place, count, event) in claim.events {
+            for (event_ref, count, event) in claim.events {
                 let key = ordered.then(|| key(&event, order));
-                held.events.insert(place, event);
-                if !self.crashes(place).is_exhausted(count - 1, most) {
-                    held.consumer.suspects.add(place, self.suspicion(place, count - 1));
-                    held.consumer.taken(place, count, key);
-                } else if held.consumer.is_behind(place, key) {
+                contents.events.insert(event_ref, event);
+                if !self.crashes(event_ref).is_exhausted(count - 1, most) {
+                    contents.consumer.suspects.add(event_ref, self.suspicion(event_ref, count - 1));
+                    contents.consumer.taken(event_ref, count, key);
+                } else if contents.consumer.is_behind(event_ref, key) {
                     // It was only prefetched, by consumers that recorded no crashes, so it still gets its last delivery.
-                    held.consumer.taken(place, most, key);
+                    contents.consumer.taken(event_ref, most, key);
                 } else {
                     // Its last consumer died with it: it was delivered as often as it may be.
-                    held.consumer.returned(place, key);
-                    exhausted.push(Handed { place, count: count - 1 });
+                    contents.consumer.returned(event_ref, key);
+                    exhausted.push(Handed { event_ref, count: count - 1 });
                 }
             }
         });
         let give_up = |handed: Handed| {
-            let (lane, seq) = handed.place;
-            let error = self.lanes.get(&lane).and_then(|lane| lane.failures.of(seq)).unwrap_or_default();
+            let (partition, seq) = handed.event_ref;
+            let error = self
+                .partitions
+                .get(&partition)
+                .and_then(|partition| partition.failures.of(seq))
+                .unwrap_or_default();
             let fate = AckKind::Dead { reason: super::ack::EXHAUSTED.to_owned(), error: error.to_owned() };
             PendingAck { events: vec![handed], fate, told: None }
         };
@@ -154,47 +159,52 @@ impl Task {
     }
 
     /// Has the group be done with events that are gone from the log.
-    pub(super) async fn pass_over(&self, gone: Vec<Place>) -> Result<Turn> {
-        let mut done = BTreeMap::<LaneId, Vec<u64>>::new();
-        gone.into_iter().for_each(|(lane, seq)| done.entry(lane).or_default().push(seq));
+    pub(super) async fn pass_over(&self, gone: Vec<EventRef>) -> Result<Progress> {
+        let mut done = BTreeMap::<PartitionId, Vec<u64>>::new();
+        gone.into_iter().for_each(|(partition, seq)| done.entry(partition).or_default().push(seq));
         if !done.is_empty() {
-            let part = |(lane, seqs)| Settling { lane, done: runs(seqs), ..Settling::default() };
+            let part = |(partition, seqs)| Settling { partition, done: runs(seqs), ..Settling::default() };
             let parts = done.into_iter().map(part).collect();
-            self.apply(Request::Settle { parts, whole: false }).await?;
+            self.apply(Request::Settle { parts, is_atomic: false }).await?;
         }
-        Ok(Turn::Worked)
+        Ok(Progress::Worked)
     }
 
     async fn gather_waiting(
         &mut self,
-        suspects: Vec<(Place, u32)>,
-        room: usize,
+        suspects: Vec<(EventRef, u32)>,
+        capacity: usize,
         claim: &mut Claim,
     ) -> Result<()> {
         // A server that was set back may have a group that is ahead of the stream: those events are yet to come.
         let (now, end) = (self.shared.engine.now(), self.seen.at.seq);
         self.gathered = now;
-        let due = self.lanes.iter().flat_map(|(lane, state)| {
+        let due = self.partitions.iter().flat_map(|(partition, state)| {
             let due = state.waiting.range(..=end).filter(move |(_, waiting)| waiting.due <= now);
-            due.map(|(seq, waiting)| ((*lane, *seq), waiting.count))
+            due.map(|(seq, waiting)| ((*partition, *seq), waiting.count))
         });
-        let due = due.filter(|(place, count)| self.suspicion(*place, *count).share == 0);
-        let due: Vec<(Place, u32)> = suspects.into_iter().chain(due).take(room).collect();
+        let due = due.filter(|(event_ref, count)| self.suspicion(*event_ref, *count).share == 0);
+        let due: Vec<(EventRef, u32)> = suspects.into_iter().chain(due).take(capacity).collect();
         if due.is_empty() {
             return Ok(());
         }
-        let found = self.look_up(due.iter().map(|(place, _)| place.1).collect()).await?;
+        let found = self.look_up(due.iter().map(|(event_ref, _)| event_ref.1).collect()).await?;
         let generation = self.seen.generation;
-        for ((lane, seq), count) in due {
-            let cursor = self.lanes.get(&lane).map_or(0, |state| state.cursor);
-            claim.lanes.entry(lane).or_insert_with(|| Taking::at(lane, cursor)).again.push(seq);
+        for ((partition, seq), count) in due {
+            let cursor = self.partitions.get(&partition).map_or(0, |state| state.cursor);
+            claim
+                .partitions
+                .entry(partition)
+                .or_insert_with(|| Taking::at(partition, cursor))
+                .again
+                .push(seq);
             let event = found.binary_search_by_key(&seq, |(seq, _)| *seq).ok().map(|at| &found[at].1);
             match event {
                 Some(event) if !event.record.is_removed() => {
-                    claim.events.push(((lane, seq), count + 1, event.clone()));
+                    claim.events.push(((partition, seq), count + 1, event.clone()));
                 }
                 removed => {
-                    claim.gone.push((lane, seq));
+                    claim.gone.push((partition, seq));
                     if removed.is_none() {
                         claim.gap(generation, (seq, seq));
                     }
@@ -240,23 +250,23 @@ impl Task {
         let reading = self.shared.link.read(from, most);
         let pages = time::within(self.shared.deadline(), "reading", reading).await?;
         if let Some(newer) = pages.iter().find(|page| page.generation > generation) {
-            // Whether that is the same history the next turn finds out: until then nothing is known to be gone.
+            // Whether that is the same history the next round finds out: until then nothing is known to be gone.
             self.shared.local.learn(EventId { generation: newer.generation, seq: newer.last() });
             return Err(Error::unavailable("the stream has just come to another generation"));
         }
         Ok(pages.iter().map(take).last())
     }
 
-    async fn gather_fresh(&mut self, room: usize, claim: &mut Claim) -> Result<()> {
-        let start = self.lanes.values().map(|lane| lane.cursor).min();
-        let Some(start) = start.filter(|_| room > 0) else { return Ok(()) };
+    async fn gather_fresh(&mut self, capacity: usize, claim: &mut Claim) -> Result<()> {
+        let start = self.partitions.values().map(|partition| partition.cursor).min();
+        let Some(start) = start.filter(|_| capacity > 0) else { return Ok(()) };
         let generation = self.seen.generation;
-        if self.settings.topics.is_all() && self.settings.lanes().is_none() {
-            self.reserve(start, room, claim);
+        if self.settings.topics.is_all() && self.settings.partitions().is_none() {
+            self.reserve(start, capacity, claim);
             return Ok(());
         }
         let mut cursor = Cursor::behind(EventId { generation, seq: start });
-        let mut left = room;
+        let mut left = capacity;
         while left > 0 {
             let Some(batch) = self.next_batch(&cursor).await? else {
                 claim.gaps.extend(cursor.pass_to(self.scan.first)); // if all until there is gone
@@ -266,31 +276,35 @@ impl Task {
             claim.gaps.extend(gap);
             let mut reached = batch.last();
             for (seq, record) in records {
-                let Some(lane) = self.wanted(seq, record) else { continue };
+                let Some(partition) = self.wanted(seq, record) else { continue };
                 if left == 0 {
                     reached = seq - 1;
                     break;
                 }
                 left -= 1;
-                let known = self.lanes.get(&lane).map_or(0, |state| state.cursor);
-                claim.lanes.entry(lane).or_insert_with(|| Taking::at(lane, known)).add(seq);
+                let known = self.partitions.get(&partition).map_or(0, |state| state.cursor);
+                claim.partitions.entry(partition).or_insert_with(|| Taking::at(partition, known)).add(seq);
                 let id = EventId { generation: batch.generation, seq };
-                claim.events.push(((lane, seq), 1, Event { id, at: batch.at, record: record.clone() }));
+                claim.events.push(((partition, seq), 1, Event { id, at: batch.at, record: record.clone() }));
             }
             cursor.at.seq = reached;
         }
         if cursor.at.seq > start {
-            // Lanes that want nothing of it have gone through it as well.
-            for (lane, state) in self.lanes.iter().filter(|(_, state)| state.cursor < cursor.at.seq) {
-                claim.lanes.entry(*lane).or_insert_with(|| Taking::at(*lane, state.cursor)).to =
-                    cursor.at.seq;
+            // Partitions that want nothing of it have gone through it as well.
+            for (partition, state) in self.partitions.iter().filter(|(_, state)| state.cursor < cursor.at.seq)
+            {
+                claim
+                    .partitions
+                    .entry(*partition)
+                    .or_insert_with(|| Taking::at(*partition, state.cursor))
+                    .to = cursor.at.seq;
             }
         }
         Ok(())
     }
 
     /// Claims the next events by their numbers, if the group wants all: then only the consumer that has them reads them.
-    fn reserve(&mut self, cursor: u64, room: usize, claim: &mut Claim) {
+    fn reserve(&mut self, cursor: u64, capacity: usize, claim: &mut Claim) {
         let last = self.known.borrow_and_update().last;
         if last.generation != self.seen.generation {
             self.look = true;
@@ -299,12 +313,12 @@ impl Task {
         if self.scan.first > cursor + 1 {
             let to = self.scan.first - 1;
             claim.gap(self.seen.generation, (cursor + 1, to));
-            claim.lanes.entry(0).or_insert_with(|| Taking::at(0, cursor)).to = to;
+            claim.partitions.entry(0).or_insert_with(|| Taking::at(0, cursor)).to = to;
             return;
         }
-        let to = last.seq.min(cursor.saturating_add(room as u64));
+        let to = last.seq.min(cursor.saturating_add(capacity as u64));
         if to > cursor {
-            let taking = claim.lanes.entry(0).or_insert_with(|| Taking::at(0, cursor));
+            let taking = claim.partitions.entry(0).or_insert_with(|| Taking::at(0, cursor));
             taking.to = to;
             taking.fresh.push((cursor + 1, to));
             claim.unread = Some((cursor + 1, to));
@@ -334,7 +348,7 @@ impl Task {
     }
 
     /// Asks which event is the first that is still there. Fails if `last` is not in front of the end of this history: it is
-    /// not gone then, and the next turn finds out what the history is.
+    /// not gone then, and the next round finds out what the history is.
     async fn find_first(&mut self, last: u64) -> Result<()> {
         let tail = self.shared.ask().await?;
         self.scan.first = tail.as_ref().map_or(0, |tail| tail.first);
@@ -345,16 +359,16 @@ impl Task {
         Ok(())
     }
 
-    /// The lane of this consumer that wants an event.
-    fn wanted(&self, seq: u64, record: &Record) -> Option<LaneId> {
-        let lane = self.settings.order.lane_of(record.key());
-        let state = self.lanes.get(&lane)?;
-        (seq > state.cursor && self.settings.topics.matches(record.topic())).then_some(lane)
+    /// The partition of this consumer that wants an event.
+    fn wanted(&self, seq: u64, record: &Record) -> Option<PartitionId> {
+        let partition = self.settings.order.partition_of(record.key());
+        let state = self.partitions.get(&partition)?;
+        (seq > state.cursor && self.settings.topics.matches(record.topic())).then_some(partition)
     }
 
     /// The batch that is next at `cursor`; `None` at the end of the log.
     async fn next_batch(&mut self, cursor: &Cursor) -> Result<Option<Arc<Batch>>> {
-        let passed = self.lanes.values().map(|lane| lane.cursor).min().unwrap_or(0);
+        let passed = self.partitions.values().map(|partition| partition.cursor).min().unwrap_or(0);
         while self.scan.batches.front().is_some_and(|batch| batch.last() <= passed) {
             self.scan.batches.pop_front();
         }

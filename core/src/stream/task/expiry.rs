@@ -2,11 +2,11 @@
 //! sink reports a gap. Otherwise they wait for the group.
 
 use ponos_model::error::Result;
-use ponos_model::stream::group::Place;
+use ponos_model::stream::group::EventRef;
 use ponos_model::stream::log::WhenBehind;
 
 use super::claim::Claim;
-use super::{Task, Turn};
+use super::{Progress, Task};
 
 impl Task {
     /// The age at which this group loses an event.
@@ -24,18 +24,20 @@ impl Task {
     }
 
     /// When this group loses an event that the consumer holds.
-    pub(super) fn expiry_of(&self, place: Place) -> Option<u64> {
+    pub(super) fn expiry_of(&self, event_ref: EventRef) -> Option<u64> {
         let max_age = self.max_age_ms()?;
-        self.buffer.with(|held| Some(held.events.get(&place)?.at + max_age + 1))
+        self.buffer.with(|contents| Some(contents.events.get(&event_ref)?.at + max_age + 1))
     }
 
     /// The time of the oldest prefetched event, if events expire.
     fn oldest_prefetched(&self) -> Option<u64> {
         self.max_age_ms()?;
-        self.buffer.with(|held| {
-            let fronts =
-                self.lanes.keys().filter_map(|lane| Some((*lane, held.consumer.unread(*lane).next()?)));
-            fronts.filter_map(|place| Some(held.events.get(&place)?.at)).min()
+        self.buffer.with(|contents| {
+            let fronts = self
+                .partitions
+                .keys()
+                .filter_map(|partition| Some((*partition, contents.consumer.unread(*partition).next()?)));
+            fronts.filter_map(|event_ref| Some(contents.events.get(&event_ref)?.at)).min()
         })
     }
 
@@ -57,26 +59,29 @@ impl Task {
         let expired_before = self.expired_before(oldest).await?;
         if expired_before > 0 {
             let expired = claim.events.extract_if(.., |(.., event)| event.at < expired_before);
-            let places = expired.map(|(place, ..)| place).collect();
-            claim.lose(self.seen.generation, places);
+            let event_refs = expired.map(|(event_ref, ..)| event_ref).collect();
+            claim.lose(self.seen.generation, event_refs);
         }
         Ok(())
     }
 
-    pub(super) async fn expire_prefetched(&mut self) -> Result<Turn> {
+    pub(super) async fn expire_prefetched(&mut self) -> Result<Progress> {
         let expired_before = self.expired_before(self.oldest_prefetched()).await?;
         if expired_before == 0 {
-            return Ok(Turn::Idle);
+            return Ok(Progress::Idle);
         }
-        let expired = self.buffer.with(|held| {
-            let unread =
-                self.lanes.keys().flat_map(|lane| held.consumer.unread(*lane).map(|seq| (*lane, seq)));
-            let has_expired =
-                |place: &Place| held.events.get(place).is_some_and(|event| event.at < expired_before);
-            let expired: Vec<Place> = unread.filter(has_expired).collect();
-            for place in &expired {
-                held.consumer.settled(*place);
-                held.events.remove(place);
+        let expired = self.buffer.with(|contents| {
+            let unread = self
+                .partitions
+                .keys()
+                .flat_map(|partition| contents.consumer.unread(*partition).map(|seq| (*partition, seq)));
+            let has_expired = |event_ref: &EventRef| {
+                contents.events.get(event_ref).is_some_and(|event| event.at < expired_before)
+            };
+            let expired: Vec<EventRef> = unread.filter(has_expired).collect();
+            for event_ref in &expired {
+                contents.consumer.settled(*event_ref);
+                contents.events.remove(event_ref);
             }
             expired
         });

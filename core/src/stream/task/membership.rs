@@ -25,7 +25,7 @@ impl Task {
         let group = self.group.clone();
         tasks.spawn(async move {
             let report = |holds: bool| {
-                let events = buffer.with(|held| held.consumer.in_flight());
+                let events = buffer.with(|contents| contents.consumer.in_flight());
                 if !holds && events > 0 {
                     tracing::warn!(group, events, "the consumer cannot renew its lease: it stops its handlers, and others may get its events");
                 }
@@ -67,7 +67,7 @@ async fn renew(duty: Duty, lease: &Lease, membership: &dyn GroupEngine, group_ch
     let deadline = time::now() + Duration::from_millis(LEASE);
     let Ok(beat) = time::within(deadline, "the heartbeat", membership.renew()).await else { return };
     // Before the renewal, which allows speculative deliveries.
-    if beat.has_news {
+    if beat.has_updates {
         group_changed.notify_one();
     }
     let Some(counts) = beat.counts else { return };

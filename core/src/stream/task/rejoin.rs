@@ -1,4 +1,4 @@
-//! How a consumer becomes a member again: it was taken for dead, its group was deleted, or its stream has begun another life.
+//! How a consumer becomes a member again: it was taken for dead, its group was deleted, or its stream has begun another incarnation.
 
 use ponos_base::time;
 use ponos_engine::stream::Joined;
@@ -13,12 +13,13 @@ use crate::stream::event::Item;
 impl Task {
     #[boxed]
     pub(super) async fn rejoin(&mut self) -> Result<()> {
-        let life = self.membership.generation();
-        let cursor = self.lanes.values().map(|lane| lane.cursor).min().unwrap_or(self.seen.at.seq);
+        let incarnation = self.membership.generation();
+        let cursor =
+            self.partitions.values().map(|partition| partition.cursor).min().unwrap_or(self.seen.at.seq);
         let last_taken = EventId { generation: self.member_generation, seq: cursor };
         self.heartbeats = None;
         self.buffer.lease.change(|lease, _| lease.revoke());
-        self.lanes.clear();
+        self.partitions.clear();
         self.reported = Reported::default();
         self.confirmed();
         self.scan = Scan::default();
@@ -32,19 +33,19 @@ impl Task {
                 Ok(false) => {
                     if !std::mem::replace(&mut is_end_reported, true) {
                         self.buffer.begin(self.membership.consumer());
-                        self.buffer.with(|held| held.news.push_back(Item::Deleted));
+                        self.buffer.with(|contents| contents.gaps_and_deletions.push_back(Item::Deleted));
                     }
                     self.until_stream_may_exist().await;
                 }
-                // Not found: the life of `last_taken` has just ended.
+                // Not found: the incarnation of `last_taken` has just ended.
                 Err(error) if error.passes() || error.kind() == ErrorKind::NotFound => {
                     time::sleep(time::jitter(AGAIN)).await;
                 }
                 Err(error) => return Err(error),
             }
         }
-        if self.membership.generation() != life && !is_end_reported {
-            self.buffer.with(|held| held.news.push_back(Item::Deleted));
+        if self.membership.generation() != incarnation && !is_end_reported {
+            self.buffer.with(|contents| contents.gaps_and_deletions.push_back(Item::Deleted));
         }
         self.shared.after_write(self.membership.generation(), self.shared.deadline()).await;
         tracing::debug!(

@@ -38,7 +38,7 @@ impl Task {
     /// The milliseconds until its next report; nothing if it is idle and has said so.
     pub(super) fn until_report(&mut self, now: u64) -> Option<u64> {
         let (answers, holds_events) =
-            self.buffer.with(|held| (held.consumer.answers(), !held.events.is_empty()));
+            self.buffer.with(|contents| (contents.consumer.answers(), !contents.events.is_empty()));
         let reported = &mut self.reported;
         let has_changed =
             reported.sampled != (self.seen.at.seq, answers) || reported.dropped != reported.activity.dropped;

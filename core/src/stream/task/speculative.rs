@@ -16,11 +16,11 @@ use ponos_base::time::{self, Instant};
 use ponos_model::error::Result;
 use ponos_model::handler::lease::LEASE;
 use ponos_model::stream::cursor::Cursor;
-use ponos_model::stream::group::{Answer, Place, Request, Taking};
+use ponos_model::stream::group::{Answer, EventRef, Request, Taking};
 use ponos_model::stream::record::EventId;
 
 use super::claim::Claim;
-use super::{Task, Turn};
+use super::{Progress, Task};
 
 /// How old an event may be that is handed out before the group has given it, in milliseconds.
 const EARLY: u64 = 50;
@@ -64,20 +64,20 @@ impl Task {
     /// Takes a claim, and hands it out as soon as the request has left, if that is before `until`.
     pub(super) async fn take_at_once(
         &mut self,
-        lanes: Vec<Taking>,
+        partitions: Vec<Taking>,
         mut claim: Claim,
         until: Instant,
-    ) -> Result<Turn> {
+    ) -> Result<Progress> {
         let membership = self.membership.clone();
-        let taking = membership.apply(Request::Take(lanes.clone()));
+        let taking = membership.apply(Request::Take(partitions.clone()));
         let mut asking = pin!(time::within(self.shared.deadline(), "the group", taking));
         // An engine in the same process answers at once.
         if let Poll::Ready(answer) = poll_fn(|context| Poll::Ready(asking.as_mut().poll(context))).await {
             return self.taken(answer?, claim).await;
         }
         self.read_taken(&mut claim).await?;
-        let places = claim.events.iter().map(|(place, ..)| *place).collect();
-        self.unconfirmed = Some((places, lanes));
+        let event_refs = claim.events.iter().map(|(event_ref, ..)| *event_ref).collect();
+        self.unconfirmed = Some((event_refs, partitions));
         self.buffer.not_given(until);
         let gone = self.apply_claim(claim);
         match asking.await? {
@@ -88,9 +88,9 @@ impl Task {
             Answer::Moved(_) => {
                 // It had a rival: what that one holds is taken back as far as it was not handed out.
                 (self.look, self.doubt) = (true, true);
-                Ok(Turn::Worked)
+                Ok(Progress::Worked)
             }
-            Answer::Fenced | Answer::Lost(_) => Ok(Turn::Fenced),
+            Answer::Fenced | Answer::Lost(_) => Ok(Progress::Fenced),
         }
     }
 
@@ -103,28 +103,30 @@ impl Task {
     /// After a loss the group may have other events of these numbers, so the claim cannot be repeated. An answer to its events
     /// would settle nothing, and must fail.
     pub(super) fn withdraw_unconfirmed(&mut self) {
-        if let Some((places, _)) = &self.unconfirmed {
-            self.buffer.withdraw(places);
+        if let Some((event_refs, _)) = &self.unconfirmed {
+            self.buffer.withdraw(event_refs);
         }
         self.confirmed();
     }
 
     /// Finds out what became of events that were handed out before the group had given them, and asks for them once more if
     /// it has not: an answer to what it has not given would settle nothing.
-    pub(super) async fn confirm(&mut self) -> Result<Turn> {
-        let Some((places, lanes)) = self.unconfirmed.clone() else { return Ok(Turn::Idle) };
+    pub(super) async fn confirm(&mut self) -> Result<Progress> {
+        let Some((event_refs, partitions)) = self.unconfirmed.clone() else { return Ok(Progress::Idle) };
         let reading = self.membership.state();
         let group = time::within(self.shared.deadline(), "looking at the group", reading).await?;
         let Some(member) = group.as_ref().and_then(|group| group.members().get(&self.membership.consumer()))
         else {
-            return Ok(Turn::Fenced);
+            return Ok(Progress::Fenced);
         };
-        let given = |(lane, seq): &Place| member.held.get(lane).is_some_and(|held| held.get(*seq).is_some());
-        if !places.iter().any(given) && self.apply(Request::Take(lanes)).await? != Answer::Done {
-            self.buffer.withdraw(&places); // others have them
+        let given = |(partition, seq): &EventRef| {
+            member.in_flight.get(partition).is_some_and(|in_flight| in_flight.get(*seq).is_some())
+        };
+        if !event_refs.iter().any(given) && self.apply(Request::Take(partitions)).await? != Answer::Done {
+            self.buffer.withdraw(&event_refs); // others have them
         }
         self.confirmed();
         (self.look, self.doubt) = (true, true);
-        Ok(Turn::Worked)
+        Ok(Progress::Worked)
     }
 }

@@ -209,11 +209,11 @@ pub(super) fn only_query(query: &str) -> String {
 
 /// Reads the parts of such a URL. `url` has only its parameters.
 pub(super) fn read<'a>(
-    place: &str,
+    location: &str,
     url: &'a url::Url,
     options: &OpenOptions,
 ) -> Result<(Parameters<'a>, PostgresUrl)> {
-    let (parameters, mut keywords) = keywords_of(place, url)?;
+    let (parameters, mut keywords) = keywords_of(location, url)?;
     for (keyword, given) in [("user", &options.user), ("password", &options.password)] {
         let Some(given) = given.clone().filter(|given| !given.is_empty()) else { continue };
         if keywords.insert(keyword.to_owned(), given).is_some() {
@@ -251,12 +251,12 @@ pub(super) fn read<'a>(
 
 fn listener(text: &str) -> Result<Keywords> {
     let unreadable = || Error::invalid("listen_url must be a postgres url, with & written as %26");
-    let (place, query) = split(text).ok_or_else(unreadable)?;
+    let (location, query) = split(text).ok_or_else(unreadable)?;
     let url = url::Url::parse(&only_query(query)).map_err(|_| unreadable())?;
-    Ok(keywords_of(place, &url)?.1)
+    Ok(keywords_of(location, &url)?.1)
 }
 
-fn keywords_of<'a>(place: &str, url: &'a url::Url) -> Result<(Parameters<'a>, Keywords)> {
+fn keywords_of<'a>(location: &str, url: &'a url::Url) -> Result<(Parameters<'a>, Keywords)> {
     let mut pairs: Vec<_> = url
         .query_pairs()
         .filter(|(name, _)| !IGNORED.contains(&name.as_ref()))
@@ -275,7 +275,7 @@ fn keywords_of<'a>(place: &str, url: &'a url::Url) -> Result<(Parameters<'a>, Ke
     }
     let parameters = Parameters { pairs };
     parameters.check(url, &[COMMON, OWN, LIBPQ].concat())?;
-    let mut keywords = place_keywords(place)?;
+    let mut keywords = location_keywords(location)?;
     for (name, value) in parameters.pairs.iter().filter(|(name, _)| LIBPQ.contains(&name.as_ref())) {
         let value = if name == "sslmode" { ssl_mode(value) } else { value };
         keywords.insert(name.to_string(), value.to_owned());
@@ -298,8 +298,8 @@ fn ssl_mode(value: &str) -> &str {
 }
 
 /// Reads `user:password@host:port,host:port/dbname`, of which any part may be missing.
-fn place_keywords(place: &str) -> Result<Keywords> {
-    let (authority, database) = place.split_once('/').unwrap_or((place, ""));
+fn location_keywords(location: &str) -> Result<Keywords> {
+    let (authority, database) = location.split_once('/').unwrap_or((location, ""));
     let (login, servers) = authority.rsplit_once('@').unwrap_or(("", authority));
     let (user, password) = login.split_once(':').unwrap_or((login, ""));
     if database.contains('@') {

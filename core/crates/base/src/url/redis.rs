@@ -240,12 +240,12 @@ impl Parts<'_> {
         escaped: Option<&str>,
         beside: Option<&String>,
     ) -> Result<Option<String>> {
-        let places = [
+        let sources = [
             escaped.map(decode).transpose()?,
             self.parameters.text(name).map(str::to_owned),
             beside.cloned(),
         ];
-        let mut given = places.into_iter().flatten().filter(|text| !text.is_empty());
+        let mut given = sources.into_iter().flatten().filter(|text| !text.is_empty());
         let first = given.next();
         if given.next().is_some() { Err(twice(name)) } else { Ok(first) }
     }

@@ -10,7 +10,7 @@ use super::{Parameters, TlsFiles};
 /// A registry, and what it asks of its callers.
 #[derive(Clone)]
 pub struct Registry {
-    pub place: Place,
+    pub location: Location,
     /// The addresses of its servers. None for the API server of the cluster that this pod is in.
     pub servers: Vec<String>,
     /// The path in `registry`, below which a proxy has the API of Kubernetes. It is empty, or begins with a slash.
@@ -25,7 +25,7 @@ pub struct Registry {
 
 /// Where the peers are in a registry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum Location {
     /// `k8s:SELECTOR[:PORT][@NAMESPACE]`
     Pods { selector: String, port: Option<u16>, namespace: Option<String> },
     /// `etcd:HOST:PORT[/FOLDER]`
@@ -70,7 +70,7 @@ pub(super) fn next_server(before: &str, word: &str, own_port: Option<u16>) -> Op
 impl Registry {
     /// The registry that the entries of `peers` name, if they name one.
     pub(super) fn read(peers: &[String], parameters: &Parameters<'_>) -> Result<Option<Self>> {
-        let (mut place, mut servers, mut is_encrypted) = (None, Vec::new(), false);
+        let (mut location, mut servers, mut is_encrypted) = (None, Vec::new(), false);
         let mut is_plain = false;
         for (way, rest) in
             peers.iter().filter(|entry| is_registry(entry)).filter_map(|entry| entry.split_once(':'))
@@ -82,11 +82,11 @@ impl Registry {
                 is_encrypted |= has_tls;
                 is_plain |= rest.starts_with("http://");
                 servers.push(address);
-                if way == "zk" { Place::ZooKeeper(folder) } else { Place::Etcd(folder) }
+                if way == "zk" { Location::ZooKeeper(folder) } else { Location::Etcd(folder) }
             };
-            place = Some(match place {
+            location = Some(match location {
                 None => next,
-                Some(before) => Place::merged(before, next)?,
+                Some(before) => Location::merged(before, next)?,
             });
         }
         if is_encrypted && is_plain {
@@ -95,12 +95,12 @@ impl Registry {
             ));
         }
         let given = |name: &&&str| parameters.text(name).is_some();
-        let Some(place) = place else {
+        let Some(location) = location else {
             let unused =
                 |name| Error::invalid(format!("{name} needs a registry in peers: k8s:, etcd: or zk:"));
             return PARAMETERS.iter().find(given).map_or(Ok(None), |name| Err(unused(name)));
         };
-        let is_cluster = matches!(place, Place::Pods { .. });
+        let is_cluster = matches!(location, Location::Pods { .. });
         let others =
             if is_cluster { ["registry_user", "registry_password"] } else { ["registry", "registry_token"] };
         if let Some(name) = others.iter().find(given) {
@@ -129,11 +129,11 @@ impl Registry {
         }
         let login = user.zip(password).map(|(user, password)| (user.to_owned(), password.to_owned()));
         let tls = (is_encrypted || tls != TlsFiles::default()).then_some(tls);
-        Ok(Some(Self { place, servers, path, tls, token: file("registry_token"), login }))
+        Ok(Some(Self { location, servers, path, tls, token: file("registry_token"), login }))
     }
 }
 
-impl Place {
+impl Location {
     /// Two entries for one registry. Its folder may be named once.
     fn merged(self, other: Self) -> Result<Self> {
         match (self, other) {
@@ -151,7 +151,7 @@ impl Place {
     }
 }
 
-fn pods(text: &str) -> Result<Place> {
+fn pods(text: &str) -> Result<Location> {
     let text = text.trim_start_matches("//");
     let (rest, namespace) =
         text.split_once('@').map_or((text, None), |(rest, name)| (rest, Some(name.to_owned())));
@@ -163,7 +163,7 @@ fn pods(text: &str) -> Result<Place> {
         Ok(port)
             if !selector.trim().is_empty() && port != Some(0) && namespace.as_ref().is_none_or(is_name) =>
         {
-            Ok(Place::Pods { selector: selector.to_owned(), port, namespace })
+            Ok(Location::Pods { selector: selector.to_owned(), port, namespace })
         }
         _ => Err(Error::invalid(
             "k8s: takes a label selector, and may take a port and a namespace: k8s:app=shop or k8s:app=shop:7400@production",
@@ -210,12 +210,12 @@ mod tests {
 
     #[test]
     fn a_selector_keeps_its_commas_and_spaces() {
-        let pods = |selector: &str, port, namespace: Option<&str>| Place::Pods {
+        let pods = |selector: &str, port, namespace: Option<&str>| Location::Pods {
             selector: selector.into(),
             port,
             namespace: namespace.map(Into::into),
         };
-        for (peers, place) in [
+        for (peers, location) in [
             ("k8s:app=shop", pods("app=shop", None, None)),
             (
                 "a:1,k8s:app.kubernetes.io/name=shop,tier=ring:7400@prod,b:2",
@@ -223,17 +223,17 @@ mod tests {
             ),
             ("k8s:app in (shop, cart),!canary", pods("app in (shop,cart),!canary", None, None)),
         ] {
-            assert_eq!(read(&format!("peers={peers}")).expect(peers).place, place);
+            assert_eq!(read(&format!("peers={peers}")).expect(peers).location, location);
         }
     }
 
     #[test]
     fn servers_are_read_as_their_own_tools_write_them() {
         let etcd = read("peers=etcd:https://a:2379,etcd://b/rings/").expect("right");
-        assert_eq!((etcd.place, etcd.tls.is_some()), (Place::Etcd("rings".into()), true));
+        assert_eq!((etcd.location, etcd.tls.is_some()), (Location::Etcd("rings".into()), true));
         assert_eq!(etcd.servers, ["a:2379", "b:2379"]);
         let zookeeper = read("peers=zk:a:2181/rings,zk:[::1]:2182").expect("right");
-        assert_eq!((zookeeper.place, zookeeper.tls), (Place::ZooKeeper("rings".into()), None));
+        assert_eq!((zookeeper.location, zookeeper.tls), (Location::ZooKeeper("rings".into()), None));
     }
 
     #[test]

@@ -28,10 +28,10 @@ impl<'a> Staging<'a> {
         let Some(part) = part else { return Ok(&mut self.own) };
         match self.parts.entry(part) {
             Entry::Occupied(begun) => Ok(begun.into_mut()),
-            Entry::Vacant(place) => {
+            Entry::Vacant(vacant) => {
                 parts::check(self.scope, part.count)?;
                 let target = self.engine.begin_import(part.scope(self.scope)).await;
-                Ok(place.insert(target.map_err(|error| explain(part, error))?))
+                Ok(vacant.insert(target.map_err(|error| explain(part, error))?))
             }
         }
     }

@@ -1,4 +1,4 @@
-//! The subscriber of a backend: it hands each notice to the sinks of its object.
+//! The subscriber of a backend: it hands each notice to the subscribers of its object.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
@@ -16,16 +16,16 @@ use tokio::sync::{Notify, oneshot};
 
 use crate::crash_points::CrashPoints;
 use crate::health::Health;
-use crate::pool::{PoolSink, Topic};
+use crate::pool::{PoolListener, Topic};
 use crate::reply::{Address, Mailbox};
-use crate::stream::StreamSink;
-use crate::{Sink, Source};
+use crate::stream::StreamListener;
+use crate::{MapListener, Source};
 
-/// The sink of an open object.
+/// The subscriber of an open object.
 pub(super) enum Listener {
-    Map(Weak<dyn Sink>),
-    Stream { sink: Weak<dyn StreamSink>, listens: bool },
-    Pool { sink: Weak<dyn PoolSink>, topics: Vec<Topic> },
+    Map(Weak<dyn MapListener>),
+    Stream { subscriber: Weak<dyn StreamListener>, listens: bool },
+    Pool { subscriber: Weak<dyn PoolListener>, topics: Vec<Topic> },
 }
 
 impl Listener {
@@ -38,24 +38,31 @@ impl Listener {
         }
     }
 
-    /// Returns `None` if its sink is gone, or has no use for the event.
+    /// Returns `None` if its subscriber is gone, or has no use for the event.
     fn notify(&self, event: &Event) -> Option<()> {
         match (self, event) {
-            (Self::Map(sink), Event::Changed(batch)) => sink.upgrade()?.batch(batch, Source::Push),
-            (Self::Map(sink), Event::Reached(position)) => sink.upgrade()?.reached(*position),
-            (Self::Stream { sink, .. }, Event::Grown(last)) => sink.upgrade()?.grown(*last),
-            (Self::Stream { sink, .. }, Event::Ended(generation)) => {
-                // The notice of another process may come after the sink has read of the next life.
-                sink.upgrade()
-                    .filter(|sink| sink.last().generation <= *generation)?
+            (Self::Map(subscriber), Event::Changed(batch)) => {
+                subscriber.upgrade()?.batch(batch, Source::Push)
+            }
+            (Self::Map(subscriber), Event::Reached(position)) => subscriber.upgrade()?.reached(*position),
+            (Self::Stream { subscriber, .. }, Event::Grown(last)) => subscriber.upgrade()?.grown(*last),
+            (Self::Stream { subscriber, .. }, Event::Ended(generation)) => {
+                // The notice of another process may come after the subscriber has read of the next incarnation.
+                subscriber
+                    .upgrade()
+                    .filter(|subscriber| subscriber.last().generation <= *generation)?
                     .grown(EventId::default());
             }
-            (Self::Stream { sink, .. }, Event::Due(due)) => sink.upgrade()?.delayed(*due),
-            (Self::Stream { sink, .. }, Event::Removed(id)) => sink.upgrade()?.removed(*id),
-            (Self::Stream { sink, .. }, Event::Group(name)) => sink.upgrade()?.group_changed(name),
-            (Self::Stream { sink, .. }, Event::Taken(taken)) => sink.upgrade()?.taken(taken),
-            (Self::Pool { sink, topics }, Event::Pool(notice)) if topics.contains(&Topic::of(notice)) => {
-                sink.upgrade()?.notice(notice);
+            (Self::Stream { subscriber, .. }, Event::Due(due)) => subscriber.upgrade()?.delayed(*due),
+            (Self::Stream { subscriber, .. }, Event::Removed(id)) => subscriber.upgrade()?.removed(*id),
+            (Self::Stream { subscriber, .. }, Event::Group(name)) => {
+                subscriber.upgrade()?.group_changed(name)
+            }
+            (Self::Stream { subscriber, .. }, Event::Taken(taken)) => subscriber.upgrade()?.taken(taken),
+            (Self::Pool { subscriber, topics }, Event::Pool(notice))
+                if topics.contains(&Topic::of(notice)) =>
+            {
+                subscriber.upgrade()?.notice(notice);
             }
             _ => {}
         }
@@ -71,8 +78,8 @@ impl Listener {
 
     fn lost(&self) -> Option<()> {
         match self {
-            Self::Map(sink) => sink.upgrade()?.lost(),
-            Self::Stream { sink, .. } => sink.upgrade()?.lost(),
+            Self::Map(subscriber) => subscriber.upgrade()?.lost(),
+            Self::Stream { subscriber, .. } => subscriber.upgrade()?.lost(),
             Self::Pool { .. } => {}
         }
         Some(())
@@ -80,9 +87,9 @@ impl Listener {
 
     fn restored(&self) -> Option<()> {
         match self {
-            Self::Map(sink) => sink.upgrade()?.restored(),
-            Self::Stream { sink, .. } => sink.upgrade()?.restored(),
-            Self::Pool { sink, .. } => sink.upgrade()?.restored(),
+            Self::Map(subscriber) => subscriber.upgrade()?.restored(),
+            Self::Stream { subscriber, .. } => subscriber.upgrade()?.restored(),
+            Self::Pool { subscriber, .. } => subscriber.upgrade()?.restored(),
         }
         Some(())
     }
@@ -99,7 +106,7 @@ struct Listeners {
     losses: FixedMap<Box<[u8]>, u64>,
 }
 
-/// The sinks of all objects that are open on one backend.
+/// The subscribers of all objects that are open on one backend.
 pub struct Hub {
     listeners: Mutex<Listeners>,
     mailbox: Arc<Mailbox>,
@@ -177,30 +184,30 @@ impl Hub {
     }
 
     /// The streams that are open.
-    pub(super) fn streams(&self) -> Vec<(Object, Weak<dyn StreamSink>)> {
+    pub(super) fn streams(&self) -> Vec<(Object, Weak<dyn StreamListener>)> {
         let mut streams = Vec::new();
         for (key, listeners) in &self.listeners.lock().by_object {
             for (_, listener) in listeners {
-                if let Listener::Stream { sink, .. } = listener {
-                    streams.extend(Object::of_key(key).map(|object| (object, sink.clone())));
+                if let Listener::Stream { subscriber, .. } = listener {
+                    streams.extend(Object::of_key(key).map(|object| (object, subscriber.clone())));
                 }
             }
         }
         streams
     }
 
-    fn sinks_of_stream(&self, channel: Channel) -> Vec<Arc<dyn StreamSink>> {
+    fn listeners_of_stream(&self, channel: Channel) -> Vec<Arc<dyn StreamListener>> {
         let all = self.listeners.lock();
         let listeners = all
             .by_object
             .iter()
             .filter(|(key, _)| Channel::of_object(key) == channel)
             .flat_map(|(_, listeners)| listeners);
-        let sinks = listeners.filter_map(|(_, listener)| match listener {
-            Listener::Stream { sink, listens: true } => sink.upgrade(),
+        let subscribers = listeners.filter_map(|(_, listener)| match listener {
+            Listener::Stream { subscriber, listens: true } => subscriber.upgrade(),
             _ => None,
         });
-        sinks.collect()
+        subscribers.collect()
     }
 
     pub(super) fn address(&self, waits: oneshot::Sender<Bytes>) -> Address {
@@ -286,13 +293,13 @@ impl Subscriber for Hub {
 
     fn group_delays(&self, stream: Channel, last: u64) -> Option<Vec<(u64, Duration)>> {
         let mut delays = Vec::new();
-        for sink in self.sinks_of_stream(stream) {
-            delays.extend(sink.group_delays(last)?);
+        for subscriber in self.listeners_of_stream(stream) {
+            delays.extend(subscriber.group_delays(last)?);
         }
         Some(delays)
     }
 
     fn awaits_taken(&self, stream: Channel) -> bool {
-        self.sinks_of_stream(stream).iter().any(|sink| sink.awaits_taken())
+        self.listeners_of_stream(stream).iter().any(|subscriber| subscriber.awaits_taken())
     }
 }

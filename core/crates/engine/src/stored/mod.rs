@@ -33,13 +33,13 @@ pub use self::hub::Hub;
 use self::hub::{Listener, parse_address};
 pub use self::server::Server;
 use super::crash_points::CrashPoints;
-use super::pool::{PoolEngine, PoolId, PoolSink};
+use super::pool::{PoolEngine, PoolId, PoolListener};
 use super::reply::Address;
 use super::step::{Outcome, Step};
-use super::stream::{StreamEngine, StreamId, StreamSink};
+use super::stream::{StreamEngine, StreamId, StreamListener};
 use super::{
-    Alarm, ClientStatus, Durability, Engine, Finding, ImportOptions, Listing, MapEngine, MapId, ObjectInfo,
-    Persistence, Reply, Sink, Statement, Transfer, export, finding, no_users, statement,
+    Alarm, ClientStatus, Durability, Engine, Finding, ImportOptions, Listing, MapEngine, MapId, MapListener,
+    ObjectInfo, Persistence, Reply, Statement, Transfer, export, finding, no_users, statement,
 };
 
 /// One client of a store.
@@ -110,11 +110,11 @@ impl StoredEngine {
     fn open_stream(
         &self,
         id: &StreamId,
-        sink: Weak<dyn StreamSink>,
+        listener: Weak<dyn StreamListener>,
         renews: bool,
     ) -> Result<Arc<dyn StreamEngine>> {
         let object = Object::new(&id.scope, Kind::Stream, &id.name, &id.codec);
-        let handle = self.store()?.open(object, Listener::Stream { sink, listens: false });
+        let handle = self.store()?.open(object, Listener::Stream { subscriber: listener, listens: false });
         Ok(Arc::new(stream::StoredStream { handle, has_leases: self.is_shared, renews }))
     }
 
@@ -157,26 +157,30 @@ impl Engine for StoredEngine {
         self.crashes.then_some(&self.store.hub.crash_points)
     }
 
-    fn map(&self, id: MapId, sink: Weak<dyn Sink>) -> Reply<'_, Arc<dyn MapEngine>> {
+    fn map(&self, id: MapId, listener: Weak<dyn MapListener>) -> Reply<'_, Arc<dyn MapEngine>> {
         let object = Object::new(&id.scope, Kind::Map, &id.name, &id.codec);
         Box::pin(ready(self.store().map(|store| {
-            let handle = store.open(object, Listener::Map(sink));
+            let handle = store.open(object, Listener::Map(listener));
             Arc::new(map::StoredMap { handle, limits: self.limits }) as Arc<dyn MapEngine>
         })))
     }
 
-    fn stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Reply<'_, Arc<dyn StreamEngine>> {
-        Box::pin(ready(self.open_stream(&id, sink, true)))
+    fn stream(&self, id: StreamId, listener: Weak<dyn StreamListener>) -> Reply<'_, Arc<dyn StreamEngine>> {
+        Box::pin(ready(self.open_stream(&id, listener, true)))
     }
 
-    fn inspect_stream(&self, id: StreamId, sink: Weak<dyn StreamSink>) -> Reply<'_, Arc<dyn StreamEngine>> {
-        Box::pin(ready(self.open_stream(&id, sink, false)))
+    fn inspect_stream(
+        &self,
+        id: StreamId,
+        listener: Weak<dyn StreamListener>,
+    ) -> Reply<'_, Arc<dyn StreamEngine>> {
+        Box::pin(ready(self.open_stream(&id, listener, false)))
     }
 
-    fn pool(&self, id: PoolId, sink: Weak<dyn PoolSink>) -> Reply<'_, Arc<dyn PoolEngine>> {
+    fn pool(&self, id: PoolId, listener: Weak<dyn PoolListener>) -> Reply<'_, Arc<dyn PoolEngine>> {
         let object = Object::new(&id.scope, Kind::Pool, &id.name, "");
         Box::pin(ready(self.store().map(|store| {
-            let handle = store.open(object, Listener::Pool { sink, topics: Vec::new() });
+            let handle = store.open(object, Listener::Pool { subscriber: listener, topics: Vec::new() });
             Arc::new(pool::StoredPool { handle }) as Arc<dyn PoolEngine>
         })))
     }

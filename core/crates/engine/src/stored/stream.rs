@@ -55,7 +55,7 @@ impl StoredStream {
             store: self.handle.store.clone(),
             stream: self.handle.object.clone(),
             group: name.into(),
-            membership: Membership { consumer, life: None },
+            membership: Membership { consumer, incarnation: None },
             has_lease: false,
             last_sent: AtomicU64::new(0),
             last_answered: AtomicU64::new(0),
@@ -64,7 +64,7 @@ impl StoredStream {
             GroupCommand::Join { consumer, settings: Box::new(settings), start, has_lease: self.has_leases };
         let joining = member.send(join).await?;
         match joining {
-            Joining::Member(life) => member.membership.life = Some(life),
+            Joining::Member(incarnation) => member.membership.incarnation = Some(incarnation),
             Joining::Other(theirs) => return Ok(Joined::Other(*theirs)),
         }
         // Only now, so that a join that is given up is undone at once.
@@ -164,7 +164,7 @@ impl Member {
     /// A request may be applied after its caller has given up, and a read would overtake it. An empty request does not.
     async fn wait_for_requests(&self) -> Result<()> {
         if self.last_answered.load(Ordering::SeqCst) < self.last_sent.load(Ordering::SeqCst) {
-            self.apply(Request::Settle { parts: Vec::new(), whole: false }).await?;
+            self.apply(Request::Settle { parts: Vec::new(), is_atomic: false }).await?;
         }
         Ok(())
     }
@@ -176,7 +176,7 @@ impl GroupEngine for Member {
     }
 
     fn generation(&self) -> u64 {
-        self.membership.life.unwrap_or(0)
+        self.membership.incarnation.unwrap_or(0)
     }
 
     fn has_heartbeats(&self) -> bool {
@@ -187,17 +187,17 @@ impl GroupEngine for Member {
         Box::pin(async {
             let counts: Option<Vec<_>> = self.send(GroupCommand::Renew(self.membership)).await?;
             // A backend reports each lost notice, so a member has missed no change of its group.
-            Ok(Beat { has_news: counts.is_none(), counts })
+            Ok(Beat { has_updates: counts.is_none(), counts })
         })
     }
 
     fn state(&self) -> Reply<'_, Option<Arc<Group>>> {
         let stream = self.stream.clone();
         let name = self.group.clone();
-        let life = self.membership.life;
+        let incarnation = self.membership.incarnation;
         Box::pin(async move {
             self.wait_for_requests().await?;
-            self.store.read(move |tx| Ok(group::find(tx, &stream, &name, life)?.map(Arc::new))).await
+            self.store.read(move |tx| Ok(group::find(tx, &stream, &name, incarnation)?.map(Arc::new))).await
         })
     }
 

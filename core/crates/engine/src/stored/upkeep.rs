@@ -81,16 +81,16 @@ async fn sweep(store: &Store) -> Result<()> {
 
 /// Tells each open stream where it is. Maps and pools ask by themselves.
 async fn ask_streams(store: &Store) -> Result<()> {
-    for (object, sink) in store.hub.streams() {
-        let Some(sink) = sink.upgrade() else { continue };
-        let known = sink.last();
+    for (object, listener) in store.hub.streams() {
+        let Some(listener) = listener.upgrade() else { continue };
+        let known = listener.last();
         match store.read(move |tx| log::tail(tx, &object)).await? {
             Some((tail, _)) => {
-                sink.grown(tail.last);
-                tail.due.into_iter().for_each(|due| sink.delayed(due));
+                listener.grown(tail.last);
+                tail.due.into_iter().for_each(|due| listener.delayed(due));
             }
-            // Otherwise a new life has begun meanwhile.
-            None if sink.last() == known => sink.grown(EventId::default()),
+            // Otherwise a new incarnation has begun meanwhile.
+            None if listener.last() == known => listener.grown(EventId::default()),
             None => {}
         }
     }

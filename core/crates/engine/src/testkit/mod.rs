@@ -20,7 +20,7 @@ use ponos_model::map::txn::Write;
 use ponos_model::map::value::{Key, Position};
 use ponos_model::op_id::OpId;
 
-use super::{Engine, MapEngine, MapId, Request, Sink, Source, Verdict};
+use super::{Engine, MapEngine, MapId, MapListener, Request, Source, Verdict};
 
 /// A case: its name, and what it does.
 type Case = (&'static str, for<'a> fn(&'a Bench<'a>) -> Pin<Box<dyn Future<Output = Result<()>> + 'a>>);
@@ -52,7 +52,7 @@ pub struct Bench<'a> {
     name: String,
 }
 
-/// A map that a case has open, and what its sink heard.
+/// A map that a case has open, and what its listener heard.
 pub struct Opened {
     link: Arc<dyn MapEngine>,
     heard: Arc<Heard>,
@@ -60,11 +60,11 @@ pub struct Opened {
     seq: Mutex<u64>,
 }
 
-/// A sink that remembers.
+/// A listener that remembers.
 #[derive(Default)]
 struct Heard(Mutex<Vec<(Batch, Source)>>);
 
-impl Sink for Heard {
+impl MapListener for Heard {
     fn batch(&self, batch: &Batch, source: Source) {
         self.0.lock().push((batch.clone(), source));
     }
@@ -78,9 +78,9 @@ impl Bench<'_> {
     /// Opens the map once more, as another client would.
     async fn open(&self, codec: &str) -> Result<Opened> {
         let heard = Arc::new(Heard::default());
-        let sink: Arc<dyn Sink> = heard.clone();
+        let listener: Arc<dyn MapListener> = heard.clone();
         let id = MapId { scope: self.name.clone(), name: self.name.clone(), codec: codec.to_owned() };
-        let link = self.engine.map(id, Arc::downgrade(&sink)).await?;
+        let link = self.engine.map(id, Arc::downgrade(&listener)).await?;
         Ok(Opened { link, heard, writer: ponos_base::time::random_u64(), seq: Mutex::new(0) })
     }
 }

@@ -14,7 +14,7 @@ use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{NEVER, WorkerId, keys, task};
 
 use super::{Bench, Case};
-use crate::pool::{PoolEngine, PoolId, PoolSink, Topic};
+use crate::pool::{PoolEngine, PoolId, PoolListener, Topic};
 
 /// Every case with its name.
 pub(super) const ALL: &[Case] = &[
@@ -26,11 +26,11 @@ pub(super) const ALL: &[Case] = &[
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// A sink that remembers.
+/// A listener that remembers.
 #[derive(Default)]
 struct Heard(Mutex<Vec<Notice>>);
 
-impl PoolSink for Heard {
+impl PoolListener for Heard {
     fn notice(&self, notice: &Notice) {
         self.0.lock().push(notice.clone());
     }
@@ -51,9 +51,9 @@ fn with_slots(slots: u32) -> Settings {
 impl Client {
     async fn open(bench: &Bench<'_>) -> Result<Self> {
         let heard = Arc::new(Heard::default());
-        let sink: Arc<dyn PoolSink> = heard.clone();
+        let listener: Arc<dyn PoolListener> = heard.clone();
         let id = PoolId { scope: bench.name.clone(), name: bench.name.clone() };
-        let link = bench.engine.pool(id, Arc::downgrade(&sink)).await?;
+        let link = bench.engine.pool(id, Arc::downgrade(&listener)).await?;
         link.open(with_slots(4), TIMEOUT).await?;
         Ok(Self { link, heard })
     }
@@ -71,7 +71,7 @@ impl Client {
     }
 
     async fn sync(&self, worker: WorkerId, number: u64, ends: Vec<End>) -> Result<Synced> {
-        let sync = Sync { worker, number, room: 2, ends, ..Sync::default() };
+        let sync = Sync { worker, number, capacity: 2, ends, ..Sync::default() };
         match self.link.apply(Arc::new(Command::Sync(sync))).await? {
             Reply::Synced(synced) => Ok(synced),
             other => panic!("a sync got {other:?}"),

@@ -9,7 +9,7 @@ use ponos_model::hash;
 use ponos_model::map::op::{Condition, Op};
 use ponos_model::map::txn::{Txn, Write};
 use ponos_model::op_id::OpId;
-use ponos_model::stream::group::{Answer, Group, LaneId, Request, Run, Settling, Taking};
+use ponos_model::stream::group::{Answer, Group, PartitionId, Request, Run, Settling, Taking};
 use ponos_model::stream::log::{Item, Publish, Refusal, Retention, Verdict, WhenBehind};
 use ponos_model::stream::record::{Batch, Draft, EventId, Record};
 use ponos_model::stream::settings::{Order, Settings, Start};
@@ -20,7 +20,7 @@ use ponos_store::transaction::{Moment, Transaction};
 
 use super::{Bench, Case};
 use crate::step::{Outcome, Settlement, Step};
-use crate::stream::{GroupEngine, Joined, StreamEngine, StreamId, StreamSink, Tail};
+use crate::stream::{GroupEngine, Joined, StreamEngine, StreamId, StreamListener, Tail};
 use crate::{MapId, Request as MapRequest, Verdict as MapVerdict};
 
 /// Every case with its name.
@@ -36,11 +36,11 @@ pub(super) const ALL: &[Case] = &[
     ("a stream lives again with a higher generation", |bench| Box::pin(lives(bench))),
 ];
 
-/// A sink that remembers how far the stream goes.
+/// A listener that remembers how far the stream goes.
 #[derive(Default)]
 struct Heard(Mutex<EventId>);
 
-impl StreamSink for Heard {
+impl StreamListener for Heard {
     fn last(&self) -> EventId {
         EventId::default()
     }
@@ -77,8 +77,8 @@ impl Bench<'_> {
 
     async fn stream(&self, name: &str) -> Result<Opened> {
         let heard = Arc::new(Heard::default());
-        let sink: Arc<dyn StreamSink> = heard.clone();
-        let link = self.engine.stream(self.stream_id(name), Arc::downgrade(&sink)).await?;
+        let listener: Arc<dyn StreamListener> = heard.clone();
+        let link = self.engine.stream(self.stream_id(name), Arc::downgrade(&listener)).await?;
         link.listen().await?;
         Ok(Opened { link, heard })
     }
@@ -171,7 +171,7 @@ async fn publishing(bench: &Bench<'_>) -> Result<()> {
         }
         let verdict = opened.link.publish(&request, keep).await?;
         let generation = opened.link.tail().await?.map_or(0, |tail| tail.last.generation);
-        // The model begins its life at the same time, and so with the same generation.
+        // The model begins its incarnation at the same time, and so with the same generation.
         let wanted = model.publish(&request, keep, generation)?;
         assert_eq!(verdict, wanted, "round {round}: {request:?}");
         if matches!(verdict, Verdict::Done { .. }) && request.retry_after.is_none() {
@@ -256,15 +256,15 @@ async fn kept(bench: &Bench<'_>) -> Result<()> {
 /// One random request, as far as it makes sense.
 fn request(model: &Group, consumers: &[u64], at: usize, chance: &mut Chance, now: u64) -> Request {
     let consumer = consumers[at];
-    let lane = LaneId::try_from(chance.below(model.lanes().len() as u64)).unwrap_or(0);
-    let state = &model.lanes()[usize::from(lane)];
-    let mine = model.members().get(&consumer).and_then(|member| member.held.get(&lane));
+    let partition = PartitionId::try_from(chance.below(model.partitions().len() as u64)).unwrap_or(0);
+    let state = &model.partitions()[usize::from(partition)];
+    let mine = model.members().get(&consumer).and_then(|member| member.in_flight.get(&partition));
     let mine: Vec<u64> = mine.map(|spans| spans.iter().map(|(seq, _)| seq).collect()).unwrap_or_default();
     let some: Vec<u64> = mine.into_iter().filter(|_| chance.below(2) == 0).collect();
     let runs = |seqs: &[u64]| seqs.iter().map(|seq| (*seq, *seq)).collect::<Vec<Run>>();
     let settle = |part| Request::Settle {
-        parts: vec![Settling { lane, ..part }],
-        whole: some.len().is_multiple_of(2),
+        parts: vec![Settling { partition, ..part }],
+        is_atomic: some.len().is_multiple_of(2),
     };
     match chance.below(8) {
         0 | 1 => {
@@ -272,7 +272,7 @@ fn request(model: &Group, consumers: &[u64], at: usize, chance: &mut Chance, now
             let again = state.waiting.iter().filter(|(_, waiting)| waiting.due <= now).map(|(seq, _)| *seq);
             let again = again.take(2).collect();
             Request::Take(vec![Taking {
-                lane,
+                partition,
                 from,
                 to,
                 fresh: (from + 1..=to).map(|seq| (seq, seq)).collect(),
@@ -283,12 +283,12 @@ fn request(model: &Group, consumers: &[u64], at: usize, chance: &mut Chance, now
         3 => settle(Settling { back: some.iter().map(|seq| (*seq, 0)).collect(), ..Settling::default() }),
         4 => settle(Settling { unread: runs(&some), ..Settling::default() }),
         5 => settle(Settling { done: vec![(chance.below(30), 30)], ..Settling::default() }),
-        6 => Request::Claim(lane),
-        _ => Request::Release(lane),
+        6 => Request::Claim(partition),
+        _ => Request::Release(partition),
     }
 }
 
-async fn groups(bench: &Bench<'_>, ordered: Option<LaneId>) -> Result<()> {
+async fn groups(bench: &Bench<'_>, ordered: Option<PartitionId>) -> Result<()> {
     let name = format!("groups-{}", ordered.is_some());
     let opened = bench.stream(&name).await?;
     opened.link.publish(&plain(1..=500), Retention::default()).await?;
@@ -312,10 +312,10 @@ async fn groups(bench: &Bench<'_>, ordered: Option<LaneId>) -> Result<()> {
         assert_eq!(answer, model.apply(consumers[at], &request, now + 1_000), "round {round}: {request:?}");
     }
     let state = members[0].state().await?;
-    let state = state.as_deref().map(|group| (group.pending(), group.floor(), group.lanes().len()));
-    assert_eq!(state, Some((model.pending(), model.floor(), model.lanes().len())));
+    let state = state.as_deref().map(|group| (group.pending(), group.floor(), group.partitions().len()));
+    assert_eq!(state, Some((model.pending(), model.floor(), model.partitions().len())));
     assert!(
-        model.pending() > 0 && model.lanes().iter().any(|lane| lane.cursor > 10),
+        model.pending() > 0 && model.partitions().iter().any(|partition| partition.cursor > 10),
         "nothing much was done"
     );
     assert_eq!(members[2].apply(Request::Leave).await?, Answer::Done);
@@ -369,7 +369,7 @@ async fn founding(bench: &Bench<'_>) -> Result<()> {
     for (number, (start, cursor)) in starts.into_iter().enumerate() {
         let member = member(&opened, &format!("g{number}"), start).await?;
         let state = member.state().await?;
-        assert_eq!(state.map(|group| group.lanes()[0].cursor), Some(cursor), "{start:?}");
+        assert_eq!(state.map(|group| group.partitions()[0].cursor), Some(cursor), "{start:?}");
     }
     let other = Settings { ack_wait: 1, ..Settings::default() };
     let refused = opened.link.join("g0".into(), other.clone(), Start::End).await?;
@@ -392,9 +392,9 @@ async fn founding(bench: &Bench<'_>) -> Result<()> {
 
 async fn steps(bench: &Bench<'_>) -> Result<()> {
     let (input, output) = (bench.stream("in").await?, bench.stream("out").await?);
-    let sink: Arc<dyn crate::Sink> = Arc::new(super::Heard::default());
+    let listener: Arc<dyn crate::MapListener> = Arc::new(super::Heard::default());
     let map_id = MapId { scope: bench.name.clone(), name: "m".into(), codec: "bytes".into() };
-    let map = bench.engine.map(map_id.clone(), Arc::downgrade(&sink)).await?;
+    let map = bench.engine.map(map_id.clone(), Arc::downgrade(&listener)).await?;
     input.link.publish(&plain(1..=3), Retention::default()).await?;
     let member = member(&input, "g", Start::First).await?;
     let taking = Taking { from: 0, to: 3, fresh: vec![(1, 3)], ..Taking::default() };

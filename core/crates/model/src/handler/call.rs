@@ -2,7 +2,7 @@
 //!
 //! Guarantees: no call starts above the limit, or after it was interrupted. A level of cancellation only rises. A call is fenced as
 //! soon as the lease that it began under has ended, also if that is renewed later. Closing ends in time, whatever handlers do.
-//! Relies on: the driver calls [`Calls::pass`] before each use, and at [`Calls::next_turn`].
+//! Relies on: the driver calls [`Calls::pass`] before each use, and at [`Calls::next_deadline`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -114,9 +114,9 @@ pub enum Interrupt {
     Suspended,
 }
 
-/// Whether a limited call has its room. One that waits for another task lends it, or that task might never start.
+/// Whether a limited call has its permit. One that waits for another task lends it, or that task might never start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Room {
+enum PermitState {
     Kept,
     Lent,
     /// No new call is admitted to it, but another handler may still run there.
@@ -154,7 +154,7 @@ pub struct Call<T> {
     pub data: T,
     status: Status,
     terms: Terms,
-    room: Room,
+    capacity: PermitState,
     grace_ends: Option<Duration>,
     /// When it is reported that its handler has not stopped.
     overdue: Option<Duration>,
@@ -261,7 +261,7 @@ impl<T> Calls<T> {
     }
 
     /// When time alone changes something next.
-    pub fn next_turn(&self) -> Option<Duration> {
+    pub fn next_deadline(&self) -> Option<Duration> {
         self.timers.first().map(|(due, _)| *due).into_iter().chain(self.closing_ends()).min()
     }
 
@@ -270,7 +270,7 @@ impl<T> Calls<T> {
     }
 
     /// How many more calls could start at once.
-    pub const fn room(&self) -> usize {
+    pub const fn capacity(&self) -> usize {
         if self.is_closing() { 0 } else { self.limit.saturating_sub(self.admitted) }
     }
 
@@ -294,7 +294,7 @@ impl<T> Calls<T> {
         self.calls.get_mut(&id)
     }
 
-    /// Adds a call. It takes its room until it is [released](Self::release).
+    /// Adds a call. It takes its permit until it is [released](Self::release).
     pub fn admit(&mut self, terms: Terms, data: T) -> CallId {
         self.last += 1;
         let id = self.last;
@@ -305,7 +305,7 @@ impl<T> Calls<T> {
                 data,
                 status: Status::default(),
                 terms,
-                room: Room::Kept,
+                capacity: PermitState::Kept,
                 grace_ends: None,
                 overdue: None,
             },
@@ -360,18 +360,19 @@ impl<T> Calls<T> {
         });
     }
 
-    /// Lets other calls have the room of a handler that waits.
-    pub fn lend_room(&mut self, id: CallId) {
-        self.set_room(id, Room::Lent);
+    /// Lets other calls have the permit of a handler that waits.
+    pub fn lend_permit(&mut self, id: CallId) {
+        self.set_permit(id, PermitState::Lent);
     }
 
-    /// Asks for a lent room back. Returns whether the handler has it now; otherwise ask again when [one may start](Self::may_start).
-    /// If it `insists`, it gets the room above the limit.
-    pub fn reclaim_room(&mut self, id: CallId, insists: bool) -> bool {
-        let has_room =
-            insists || self.may_start() || self.calls.get(&id).is_none_or(|call| call.room == Room::Kept);
-        self.set_room(id, if has_room { Room::Kept } else { Room::Reclaimed });
-        has_room
+    /// Asks for a lent permit back. Returns whether the handler has it now; otherwise ask again when [one may start](Self::may_start).
+    /// If it `insists`, it gets the permit above the limit.
+    pub fn reclaim_permit(&mut self, id: CallId, insists: bool) -> bool {
+        let has_capacity = insists
+            || self.may_start()
+            || self.calls.get(&id).is_none_or(|call| call.capacity == PermitState::Kept);
+        self.set_permit(id, if has_capacity { PermitState::Kept } else { PermitState::Reclaimed });
+        has_capacity
     }
 
     /// Whether fewer handlers run than the limit allows.
@@ -379,12 +380,14 @@ impl<T> Calls<T> {
         self.started < self.limit
     }
 
-    fn set_room(&mut self, id: CallId, room: Room) {
+    fn set_permit(&mut self, id: CallId, capacity: PermitState) {
         let is_counted = |call: &&mut Call<T>| !call.terms.is_unlimited && call.status.stage > Stage::Waiting;
         let Some(call) = self.calls.get_mut(&id).filter(is_counted) else { return };
-        let before = std::mem::replace(&mut call.room, room);
-        self.admitted = self.admitted + usize::from(room != Room::Lent) - usize::from(before != Room::Lent);
-        self.started = self.started + usize::from(room == Room::Kept) - usize::from(before == Room::Kept);
+        let before = std::mem::replace(&mut call.capacity, capacity);
+        self.admitted = self.admitted + usize::from(capacity != PermitState::Lent)
+            - usize::from(before != PermitState::Lent);
+        self.started = self.started + usize::from(capacity == PermitState::Kept)
+            - usize::from(before == PermitState::Kept);
     }
 
     /// Its handler has ended.
@@ -392,15 +395,16 @@ impl<T> Calls<T> {
         self.change(id, |call, _| call.status.stage = Stage::Returned);
     }
 
-    /// Removes a call, and frees its room.
+    /// Removes a call, and frees its permit.
     pub fn release(&mut self, id: CallId) -> Option<Call<T>> {
         let call = self.calls.remove(&id)?;
         self.told.remove(&id);
         self.queue.remove(&id);
         call.timer().map(|due| self.timers.remove(&(due, id)));
         if !call.terms.is_unlimited {
-            self.admitted -= usize::from(call.room != Room::Lent);
-            self.started -= usize::from(call.status.stage > Stage::Waiting && call.room == Room::Kept);
+            self.admitted -= usize::from(call.capacity != PermitState::Lent);
+            self.started -=
+                usize::from(call.status.stage > Stage::Waiting && call.capacity == PermitState::Kept);
         }
         Some(call)
     }

@@ -33,7 +33,7 @@ fn a_time_limit_counts_only_the_time_of_the_handler() {
     let (mut calls, id) = queued(Terms { time_limit: Some(seconds(2)), ..Terms::default() });
     pass(&mut calls, 10);
     calls.start_next();
-    assert_eq!(calls.next_turn(), Some(seconds(12)));
+    assert_eq!(calls.next_deadline(), Some(seconds(12)));
     calls.set_timed(id, false);
     pass(&mut calls, 20);
     calls.set_timed(id, true);
@@ -118,7 +118,7 @@ impl Driver {
         assert!(started <= self.calls.limit);
         assert!(started == self.calls.limit || self.calls.next() == self.calls.queue.first().copied());
         assert_eq!(self.calls.admitted(), limited().count());
-        assert!(self.calls.next_turn().is_none_or(|due| due > self.now.time));
+        assert!(self.calls.next_deadline().is_none_or(|due| due > self.now.time));
         assert!(self.calls.is_closed() || self.now.time < self.closed_by);
     }
 }

@@ -126,7 +126,7 @@ impl Lease {
 
     /// When to send the next count or to look at those of all.
     #[must_use]
-    pub fn next_turn(&self) -> u64 {
+    pub fn next_deadline(&self) -> u64 {
         self.next.min(self.look)
     }
 

@@ -3,27 +3,30 @@
 use super::*;
 
 /// Looks at these moments of its own clock, and sees these counts of another.
-fn watch(life: &mut Lease, looks: &[(u64, u64)]) -> Vec<Vec<(MemberId, u64)>> {
-    looks.iter().map(|(now, beat)| life.see(&[(2, *beat)], *now)).collect()
+fn watch(incarnation: &mut Lease, looks: &[(u64, u64)]) -> Vec<Vec<(MemberId, u64)>> {
+    looks.iter().map(|(now, beat)| incarnation.see(&[(2, *beat)], *now)).collect()
 }
 
 #[test]
 fn a_node_counts_its_lease_from_when_it_asked_and_stops_before_it_ends() {
-    let mut life = Lease::new(LEASE);
-    assert!(!life.is_on(1), "nothing was confirmed");
-    life.renewed(1_000, 1_000);
-    assert_eq!((life.until(), life.is_on(5_249), life.is_on(5_250)), (5_250, true, false));
-    life.renewed(900, 900);
-    assert_eq!(life.until(), 5_250, "an answer that was overtaken changes nothing");
+    let mut incarnation = Lease::new(LEASE);
+    assert!(!incarnation.is_on(1), "nothing was confirmed");
+    incarnation.renewed(1_000, 1_000);
+    assert_eq!(
+        (incarnation.until(), incarnation.is_on(5_249), incarnation.is_on(5_250)),
+        (5_250, true, false)
+    );
+    incarnation.renewed(900, 900);
+    assert_eq!(incarnation.until(), 5_250, "an answer that was overtaken changes nothing");
 }
 
 /// When it renews and when it looks within ten seconds, if the engine's clock is so far ahead of its own.
-fn plan(life: &mut Lease, ahead: u64) -> (Vec<u64>, Vec<u64>) {
+fn plan(incarnation: &mut Lease, ahead: u64) -> (Vec<u64>, Vec<u64>) {
     let (mut renewals, mut looks) = (Vec::new(), Vec::new());
     for now in 0..10_000 {
-        assert!(life.next_turn() >= now, "nothing is late");
-        looks.extend(life.looks(now).then_some(now));
-        renewals.extend(life.renew(now, now + ahead).map(|_| now));
+        assert!(incarnation.next_deadline() >= now, "nothing is late");
+        looks.extend(incarnation.looks(now).then_some(now));
+        renewals.extend(incarnation.renew(now, now + ahead).map(|_| now));
     }
     (renewals, looks)
 }
@@ -40,33 +43,36 @@ fn it_renews_once_a_second_for_all_its_slots_when_the_others_do_and_looks_after_
 
 #[test]
 fn who_stands_still_is_dead_by_the_clock_of_who_watches() {
-    let mut life = Lease::new(LEASE);
+    let mut incarnation = Lease::new(LEASE);
     let looks = [(90_000, 7), (91_000, 8), (93_000, 8), (95_000, 8), (95_749, 8), (95_750, 8)];
-    assert_eq!(watch(&mut life, &looks), [vec![], vec![], vec![], vec![], vec![], vec![(2, 8)]]);
+    assert_eq!(watch(&mut incarnation, &looks), [vec![], vec![], vec![], vec![], vec![], vec![(2, 8)]]);
 }
 
 #[test]
 fn after_a_stall_of_the_engine_everyone_has_the_whole_time_again() {
-    let mut life = Lease::new(LEASE);
+    let mut incarnation = Lease::new(LEASE);
     let looks = [(1_000, 7), (2_000, 7), (9_000, 7), (11_000, 7), (13_000, 7), (13_749, 7), (13_750, 7)];
-    assert_eq!(watch(&mut life, &looks), [vec![], vec![], vec![], vec![], vec![], vec![], vec![(2, 7)]]);
+    assert_eq!(
+        watch(&mut incarnation, &looks),
+        [vec![], vec![], vec![], vec![], vec![], vec![], vec![(2, 7)]]
+    );
 }
 
 /// When a node finds that another one is dead, whose last count it has seen at 3, and how often it has looked until then. So many
 /// others live.
 fn finds_dead(others: u64) -> (u64, usize) {
-    let (mut life, mut now, mut looks, mut beat) = (Lease::new(LEASE), 0, 0, 0);
+    let (mut incarnation, mut now, mut looks, mut beat) = (Lease::new(LEASE), 0, 0, 0);
     loop {
-        beat = life.renew(now, now).unwrap_or(beat);
-        if life.looks(now) {
+        beat = incarnation.renew(now, now).unwrap_or(beat);
+        if incarnation.looks(now) {
             looks += 1;
             let count = |node| (node, if node == 0 { 1 } else { beat });
-            if !life.see(&(0..=others).map(count).collect::<Vec<_>>(), now + 3).is_empty() {
+            if !incarnation.see(&(0..=others).map(count).collect::<Vec<_>>(), now + 3).is_empty() {
                 return (now, looks);
             }
         }
-        assert!(life.next_turn() > now, "time goes on");
-        now = life.next_turn();
+        assert!(incarnation.next_deadline() > now, "time goes on");
+        now = incarnation.next_deadline();
     }
 }
 
@@ -78,12 +84,12 @@ fn a_dead_node_is_found_when_its_time_ends_and_not_a_second_later() {
 
 #[test]
 fn nobody_looks_without_a_pause_at_one_that_is_dead() {
-    let mut life = Lease::new(LEASE);
-    life.renew(0, 0).expect("it is time");
+    let mut incarnation = Lease::new(LEASE);
+    incarnation.renew(0, 0).expect("it is time");
     for now in [0, 2_500, 4_750] {
-        life.see(&[(2, 1)], now);
+        incarnation.see(&[(2, 1)], now);
     }
-    assert_eq!((life.looks(4_849), life.looks(4_850)), (false, true));
+    assert_eq!((incarnation.looks(4_849), incarnation.looks(4_850)), (false, true));
 }
 
 /// Two clocks, one up to a tenth faster than the other: the owner stops before the watcher takes over.
@@ -104,24 +110,27 @@ fn no_two_clocks_are_compared() {
 
 #[test]
 fn a_lease_that_has_ended_is_renewed_as_another_term() {
-    let mut life = Lease::new(LEASE);
+    let mut incarnation = Lease::new(LEASE);
     let terms = [0, 4_000, 9_000].map(|now| {
-        life.renewed(now, now);
-        life.term(now)
+        incarnation.renewed(now, now);
+        incarnation.term(now)
     });
     assert_eq!(terms, [1, 1, 2].map(Some));
-    life.revoke();
-    assert_eq!(life.term(9_000), None);
-    life.renewed(9_000, 9_000);
-    assert_eq!(life.term(9_000), Some(3));
+    incarnation.revoke();
+    assert_eq!(incarnation.term(9_000), None);
+    incarnation.renewed(9_000, 9_000);
+    assert_eq!(incarnation.term(9_000), Some(3));
 }
 
 #[test]
 fn a_member_is_judged_by_its_own_lease() {
     for (length, dead_after) in [(1_000, 1), (20_000, 19)] {
-        let mut life = Lease::new(LEASE);
-        life.lengths.insert(2, length);
-        assert_eq!((0..30).find(|second| !life.see(&[(2, 7)], second * 1_000).is_empty()), Some(dead_after));
+        let mut incarnation = Lease::new(LEASE);
+        incarnation.lengths.insert(2, length);
+        assert_eq!(
+            (0..30).find(|second| !incarnation.see(&[(2, 7)], second * 1_000).is_empty()),
+            Some(dead_after)
+        );
     }
 }
 

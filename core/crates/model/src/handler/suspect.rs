@@ -3,7 +3,7 @@
 //! A crash counts against all that the process held. The nearer one of them is to being given up, the fewer others like it run
 //! beside it. Other work goes on, except during the last run. So only the culprit reaches its limit.
 
-/// The room that one worker or consumer has for suspects.
+/// The capacity that one worker or consumer has for suspects.
 pub const SUSPECTS: u8 = 16;
 /// How much of it a suspect takes that may survive two more crashes.
 pub const SHARE_WITH_TWO_SPARE_CRASHES: u8 = 4;
@@ -13,7 +13,7 @@ pub const SHARE_WITH_THREE_SPARE_CRASHES: u8 = 1;
 /// How a task or event is kept apart from others.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Suspicion {
-    /// How much of the room it takes. Pools store it.
+    /// How much of the capacity it takes. Pools store it.
     pub share: u8,
     /// How many crashes it was in. One says little.
     pub crashes: u32,
@@ -53,7 +53,7 @@ impl<K> Default for Suspects<K> {
 }
 
 impl<K> Suspects<K> {
-    /// Adds a task or event, if it takes any room.
+    /// Adds a task or event, if it takes any capacity.
     pub fn add(&mut self, key: K, suspicion: Suspicion) {
         if suspicion.share > 0 {
             self.0.push((key, suspicion));
@@ -65,10 +65,10 @@ impl<K> Suspects<K> {
         self.0.retain(|(key, _)| !matches(key));
     }
 
-    /// The room that is left.
+    /// The capacity that is left.
     #[must_use]
-    pub fn room(&self) -> u8 {
-        self.0.iter().fold(SUSPECTS, |room, (_, suspicion)| room.saturating_sub(suspicion.share))
+    pub fn capacity(&self) -> u8 {
+        self.0.iter().fold(SUSPECTS, |capacity, (_, suspicion)| capacity.saturating_sub(suspicion.share))
     }
 
     /// The one that has its last run.

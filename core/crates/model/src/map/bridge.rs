@@ -12,24 +12,24 @@ use super::value::Position;
 /// How many revisions are skipped for each millisecond between two generations: more than a server can make.
 pub const SKIPPED: u64 = 1_000;
 
-/// The revision before the first change of a map that begins with a time to live. Nothing stays of its earlier lives, so only the
+/// The revision before the first change of a map that begins with a time to live. Nothing stays of its earlier incarnations, so only the
 /// time can keep their revisions from matching a condition again.
 #[must_use]
 pub const fn base_revision_with_ttl(generation: u64) -> u64 {
     generation.saturating_mul(SKIPPED)
 }
 
-/// Whether this revision is the first of a map's life.
+/// Whether this revision is the first of a map's incarnation.
 #[must_use]
-pub const fn begins_life(generation: u64, revision: u64) -> bool {
+pub const fn begins_incarnation(generation: u64, revision: u64) -> bool {
     revision <= 1 || revision - 1 == base_revision_with_ttl(generation)
 }
 
 impl Batch {
-    /// Whether it has the first change of a map's life.
+    /// Whether it has the first change of a map's incarnation.
     #[must_use]
-    pub fn begins_life(&self) -> bool {
-        self.changes.first().is_some_and(|first| begins_life(self.generation, first.revision))
+    pub fn begins_incarnation(&self) -> bool {
+        self.changes.first().is_some_and(|first| begins_incarnation(self.generation, first.revision))
             && !self.is_bridge()
     }
 

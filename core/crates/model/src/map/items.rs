@@ -77,8 +77,8 @@ pub fn concat(value: &Bytes, more: &Bytes) -> Bytes {
 #[must_use]
 pub fn fresh(value: &Bytes, items: &[Bytes]) -> Bytes {
     let mut fresh: Items<'_> = items.iter().map(|item| &item[..]).collect();
-    for held in each(value) {
-        fresh.remove(held);
+    for stored in each(value) {
+        fresh.remove(stored);
     }
     join(items.iter().filter(|item| fresh.remove(&item[..])))
 }
@@ -118,8 +118,8 @@ mod tests {
     #[test]
     fn many_items_are_told_apart_at_once() {
         let items: Vec<Bytes> = (0..200_000).map(|number| format!("{number}").into()).collect();
-        let (held, rest) = items.split_at(100_000);
-        assert_eq!(fresh(&join(held), &items), join(rest));
-        assert_eq!(without(&join(&items), &join(held)), join(rest));
+        let (stored, rest) = items.split_at(100_000);
+        assert_eq!(fresh(&join(stored), &items), join(rest));
+        assert_eq!(without(&join(&items), &join(stored)), join(rest));
     }
 }

@@ -65,7 +65,7 @@ impl Join {
 
     /// Whether it has met the expected count.
     #[must_use]
-    pub const fn is_whole(&self) -> bool {
+    pub const fn is_complete(&self) -> bool {
         self.expected.is_none()
     }
 

@@ -293,12 +293,13 @@ fn add(
     if live.is_some_and(|entry| entry.shape != shape) {
         return Outcome::Refused(wrong_shape(shape));
     }
-    let held = live.map(|entry| entry.value.clone()).unwrap_or_default();
-    let more = if unique || shape == Shape::Set { items::fresh(&held, wanted) } else { items::join(wanted) };
+    let stored = live.map(|entry| entry.value.clone()).unwrap_or_default();
+    let more =
+        if unique || shape == Shape::Set { items::fresh(&stored, wanted) } else { items::join(wanted) };
     if more.is_empty() {
         return Outcome::Unchanged;
     }
-    if held.len() + more.len() > max_value {
+    if stored.len() + more.len() > max_value {
         return Outcome::Refused(Refusal::TooLarge);
     }
     match live {

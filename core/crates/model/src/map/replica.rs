@@ -11,7 +11,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use super::bridge::begins_life;
+use super::bridge::begins_incarnation;
 use super::change::{Batch, Change};
 use super::entries::{Applied, Entries};
 use super::event::{self, Event, Reason};
@@ -46,7 +46,7 @@ pub enum Step {
     Hole,
     /// This revision was another change here: load the map again.
     Forked,
-    /// The map lives a new life: load it again.
+    /// The map has a new incarnation: load it again.
     NewGeneration,
 }
 
@@ -154,7 +154,7 @@ impl Replica {
         out: &mut Vec<Applied>,
     ) -> Step {
         if self.position.generation == 0 {
-            if !begins_life(generation, change.revision) {
+            if !begins_incarnation(generation, change.revision) {
                 return Step::Hole;
             }
             // The first change of a map that did not exist.

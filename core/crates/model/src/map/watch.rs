@@ -84,8 +84,8 @@ impl Queue {
             merged.clear();
         }
         if let Some(key) = event.key().cloned() {
-            let place = merged.get(&key).map(|number| self.place(*number));
-            if let Some(earlier) = place.and_then(|place| self.slots[place].take()) {
+            let slot = merged.get(&key).map(|number| self.slot_of(*number));
+            if let Some(earlier) = slot.and_then(|slot| self.slots[slot].take()) {
                 self.waiting -= 1;
                 join(&earlier, &mut event);
             }
@@ -125,7 +125,7 @@ impl Queue {
         index
     }
 
-    fn place(&self, number: u64) -> usize {
+    fn slot_of(&self, number: u64) -> usize {
         usize::try_from(number - self.front).unwrap_or(usize::MAX)
     }
 }

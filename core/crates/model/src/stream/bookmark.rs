@@ -15,7 +15,7 @@ const TOTAL_GENERATION: u64 = 1;
 
 /// The id in the whole stream of an event of one part.
 #[must_use]
-pub const fn whole_id(index: usize, id: EventId) -> EventId {
+pub const fn global_id(index: usize, id: EventId) -> EventId {
     EventId { generation: (index as u64 + 1) * GENERATIONS_PER_PART + id.generation, seq: id.seq }
 }
 
@@ -51,7 +51,7 @@ impl Bookmark {
     #[doc(hidden)]
     #[must_use]
     pub fn of_parts(positions: impl IntoIterator<Item = EventId>) -> Self {
-        let mut ids = positions.into_iter().enumerate().map(|(index, id)| whole_id(index, id));
+        let mut ids = positions.into_iter().enumerate().map(|(index, id)| global_id(index, id));
         Self { first: ids.next().unwrap_or_default(), others: ids.collect() }
     }
 
@@ -74,9 +74,9 @@ impl Bookmark {
     /// Moves it behind this event, in the part of the event.
     pub fn advance(&mut self, id: EventId) {
         let index = if self.others.is_empty() { Some(0) } else { split_id(id).map(|(index, _)| index) };
-        let mut places = [&mut self.first].into_iter().chain(&mut self.others);
-        if let Some(place) = index.and_then(|index| places.nth(index)) {
-            *place = id;
+        let mut ids = [&mut self.first].into_iter().chain(&mut self.others);
+        if let Some(slot) = index.and_then(|index| ids.nth(index)) {
+            *slot = id;
         }
     }
 }
@@ -111,11 +111,11 @@ mod tests {
     fn a_bookmark_has_the_same_text_for_ever() {
         let id = EventId { generation: 1_700_000_000_000, seq: 7 };
         let mut bookmark = Bookmark::of_parts([EventId::default(); 2]);
-        bookmark.advance(whole_id(1, id));
+        bookmark.advance(global_id(1, id));
         assert_eq!(bookmark.to_string(), "10000000000000-0,21700000000000-7");
         assert_eq!(bookmark.to_string().parse(), Ok(bookmark.clone()));
         assert_eq!(bookmark.in_parts(2), Some(vec![EventId::default(), id]));
         assert_eq!(bookmark.in_parts(3), None);
-        assert!(whole_id(crate::parts::MAX_PARTS, id).generation < 1 << 53);
+        assert!(global_id(crate::parts::MAX_PARTS, id).generation < 1 << 53);
     }
 }

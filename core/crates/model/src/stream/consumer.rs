@@ -4,14 +4,14 @@
 //! Guarantees: no more than `max_in_flight` events are handed out and unanswered; in groups with order no event of a
 //! key is handed out before the one before it is settled; an event is handed out at most once for each time that it
 //! was taken from the group.
-//! Relies on: in groups with order, all events of a lane that are not settled are made known, oldest first, before
+//! Relies on: in groups with order, all events of a partition that are not settled are made known, oldest first, before
 //! newer ones of it: what comes back stays known by [`Consumer::returned`].
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use foldhash::fast::RandomState;
 
-use super::group::{Activity, LaneId, Place};
+use super::group::{Activity, EventRef, PartitionId};
 use crate::backoff;
 use crate::handler::activity::{REPORT, Runs};
 use crate::handler::suspect::Suspects;
@@ -72,7 +72,7 @@ pub enum Answered {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Handed {
     /// Which one.
-    pub place: Place,
+    pub event_ref: EventRef,
     /// How often it has been delivered, this time included.
     pub count: u32,
 }
@@ -82,15 +82,15 @@ pub struct Handed {
 pub struct Consumer {
     rules: Rules,
     /// Taken and not handed out yet.
-    ready: BTreeMap<Place, u32>,
-    out: BTreeMap<Place, Out>,
-    deadlines: BTreeSet<(u64, Place)>,
-    /// For lanes with order: all that is known and not settled, by key.
-    order: HashMap<(LaneId, KeyHash), BTreeSet<u64>>,
-    keys: HashMap<Place, KeyHash>,
-    /// Lanes that are to be given up, each with the events that were out then. Those keep a lane here anyway, so its other keys go on
+    ready: BTreeMap<EventRef, u32>,
+    out: BTreeMap<EventRef, Out>,
+    deadlines: BTreeSet<(u64, EventRef)>,
+    /// For partitions with order: all that is known and not settled, by key.
+    order: HashMap<(PartitionId, KeyHash), BTreeSet<u64>>,
+    keys: HashMap<EventRef, KeyHash>,
+    /// Partitions that are to be given up, each with the events that were out then. Those keep a partition here anyway, so its other keys go on
     /// until they are settled.
-    draining: BTreeMap<LaneId, Vec<Place>>,
+    draining: BTreeMap<PartitionId, Vec<EventRef>>,
     /// Whether its program takes no more events.
     pub is_leaving: bool,
     batches: HashMap<BatchId, Working, RandomState>,
@@ -103,9 +103,9 @@ pub struct Consumer {
     /// Whether its group is paused.
     is_paused: bool,
     /// Events that were out when an older one of their key came back from the dead letters: it waits for them.
-    overtaken: Vec<Place>,
+    overtaken: Vec<EventRef>,
     /// Those of its events that have been in crashes.
-    pub suspects: Suspects<Place>,
+    pub suspects: Suspects<EventRef>,
     /// How many events the program has answered, and how long that took.
     answers: u64,
     runs: Runs,
@@ -193,8 +193,8 @@ impl Consumer {
     }
 
     /// Notes how long the program has needed for an event that it is about to acknowledge.
-    pub fn succeed(&mut self, place: Place, now: u64) {
-        if let Some(out) = self.out.get(&place).filter(|out| !out.answered) {
+    pub fn succeed(&mut self, event_ref: EventRef, now: u64) {
+        if let Some(out) = self.out.get(&event_ref).filter(|out| !out.answered) {
             self.runs.succeed(now.saturating_sub(self.silent_since(out)));
         }
     }
@@ -233,38 +233,38 @@ impl Consumer {
         self.ahead = 0;
     }
 
-    /// Whether it still waits for an answer to an event of this lane.
+    /// Whether it still waits for an answer to an event of this partition.
     #[must_use]
-    pub fn is_busy(&self, lane: LaneId) -> bool {
-        self.out.range((lane, 0)..=(lane, u64::MAX)).next().is_some()
+    pub fn is_busy(&self, partition: PartitionId) -> bool {
+        self.out.range((partition, 0)..=(partition, u64::MAX)).next().is_some()
     }
 
     /// It has taken this event. With order, `key` says which others it must not overtake.
-    pub fn taken(&mut self, place: Place, count: u32, key: Option<KeyHash>) {
-        self.known(place, key);
-        self.ready.insert(place, count);
+    pub fn taken(&mut self, event_ref: EventRef, count: u32, key: Option<KeyHash>) {
+        self.known(event_ref, key);
+        self.ready.insert(event_ref, count);
     }
 
-    /// This event of its lane is unsettled, but not (yet) to be had: those of its key wait for it.
-    pub fn returned(&mut self, place: Place, key: Option<KeyHash>) {
-        self.known(place, key);
-        self.forget_out(place);
-        self.ready.remove(&place);
+    /// This event of its partition is unsettled, but not (yet) to be had: those of its key wait for it.
+    pub fn returned(&mut self, event_ref: EventRef, key: Option<KeyHash>) {
+        self.known(event_ref, key);
+        self.forget_out(event_ref);
+        self.ready.remove(&event_ref);
     }
 
     /// Whether an older event of the same key is unsettled.
     #[must_use]
-    pub fn is_behind(&self, (lane, seq): Place, key: Option<KeyHash>) -> bool {
-        key.and_then(|key| self.order.get(&(lane, key))?.first()).is_some_and(|first| *first < seq)
+    pub fn is_behind(&self, (partition, seq): EventRef, key: Option<KeyHash>) -> bool {
+        key.and_then(|key| self.order.get(&(partition, key))?.first()).is_some_and(|first| *first < seq)
     }
 
-    fn known(&mut self, place: Place, key: Option<KeyHash>) {
+    fn known(&mut self, event_ref: EventRef, key: Option<KeyHash>) {
         if let Some(key) = key {
-            self.keys.insert(place, key);
-            let seqs = self.order.entry((place.0, key)).or_default();
-            let later = seqs.first().map(|first| (place.0, *first)).filter(|first| *first > place);
+            self.keys.insert(event_ref, key);
+            let seqs = self.order.entry((event_ref.0, key)).or_default();
+            let later = seqs.first().map(|first| (event_ref.0, *first)).filter(|first| *first > event_ref);
             self.overtaken.extend(later.filter(|later| self.out.contains_key(later)));
-            seqs.insert(place.1);
+            seqs.insert(event_ref.1);
         }
     }
 
@@ -288,57 +288,57 @@ impl Consumer {
         if self.out.len() >= self.rules.max_in_flight {
             return None;
         }
-        let (&place, &count) = self.ready.iter().find(|(place, _)| self.may_go(**place))?;
-        self.ready.remove(&place);
+        let (&event_ref, &count) = self.ready.iter().find(|(event_ref, _)| self.may_go(**event_ref))?;
+        self.ready.remove(&event_ref);
         let deadline = now.saturating_add(self.rules.ack_wait);
-        self.out.insert(place, Out { count, deadline, silent_since: now, answered: false, batch });
+        self.out.insert(event_ref, Out { count, deadline, silent_since: now, answered: false, batch });
         if batch != 0 {
             self.batches.entry(batch).or_insert(Working { left: 0, answered: now }).left += 1;
         }
         self.handed += 1;
-        self.deadlines.insert((deadline, place));
-        Some(Handed { place, count })
+        self.deadlines.insert((deadline, event_ref));
+        Some(Handed { event_ref, count })
     }
 
     /// Whether nothing but the lack of a free handler would hold an event back.
     #[must_use]
-    pub fn may_go(&self, place: Place) -> bool {
-        let is_excluded = self.suspects.alone().is_some_and(|alone| *alone != place);
-        if is_excluded || self.is_paused || self.draining.get(&place.0).is_some_and(Vec::is_empty) {
+    pub fn may_go(&self, event_ref: EventRef) -> bool {
+        let is_excluded = self.suspects.alone().is_some_and(|alone| *alone != event_ref);
+        if is_excluded || self.is_paused || self.draining.get(&event_ref.0).is_some_and(Vec::is_empty) {
             return false;
         }
-        let Some(key) = self.keys.get(&place) else { return true };
+        let Some(key) = self.keys.get(&event_ref) else { return true };
         if self.overtaken.iter().any(|out| self.keys.get(out) == Some(key)) {
             return false;
         }
-        self.order.get(&(place.0, *key)).is_none_or(|seqs| seqs.first() == Some(&place.1))
+        self.order.get(&(event_ref.0, *key)).is_none_or(|seqs| seqs.first() == Some(&event_ref.1))
     }
 
     /// An event is dealt with: others of its key may go. Whether it was handed out.
-    pub fn settled(&mut self, place: Place) -> bool {
+    pub fn settled(&mut self, event_ref: EventRef) -> bool {
         if !self.keys.is_empty()
-            && let Some(key) = self.keys.remove(&place)
-            && let Some(seqs) = self.order.get_mut(&(place.0, key))
+            && let Some(key) = self.keys.remove(&event_ref)
+            && let Some(seqs) = self.order.get_mut(&(event_ref.0, key))
         {
-            seqs.remove(&place.1);
+            seqs.remove(&event_ref.1);
             if seqs.is_empty() {
-                self.order.remove(&(place.0, key));
+                self.order.remove(&(event_ref.0, key));
             }
         }
-        let handed_out = self.forget_out(place);
+        let handed_out = self.forget_out(event_ref);
         if !handed_out {
-            self.ready.remove(&place);
+            self.ready.remove(&event_ref);
         }
         handed_out
     }
 
-    fn forget_out(&mut self, place: Place) -> bool {
-        self.suspects.remove(|suspect| *suspect == place);
-        let Some(out) = self.out.remove(&place) else { return false };
-        self.draining.entry(place.0).and_modify(|out| out.retain(|other| *other != place));
-        self.overtaken.retain(|other| *other != place);
+    fn forget_out(&mut self, event_ref: EventRef) -> bool {
+        self.suspects.remove(|suspect| *suspect == event_ref);
+        let Some(out) = self.out.remove(&event_ref) else { return false };
+        self.draining.entry(event_ref.0).and_modify(|out| out.retain(|other| *other != event_ref));
+        self.overtaken.retain(|other| *other != event_ref);
         if !out.answered {
-            self.deadlines.remove(&(out.deadline, place));
+            self.deadlines.remove(&(out.deadline, event_ref));
         }
         if let Some(working) = self.batches.get_mut(&out.batch) {
             working.left -= 1;
@@ -351,13 +351,13 @@ impl Consumer {
 
     /// The program has answered: the event does not expire any more, and stays in flight until it is
     /// [`settled`](Self::settled) or [`returned`](Self::returned).
-    pub fn answered(&mut self, place: Place, now: u64) -> Answered {
-        let Some(out) = self.out.get_mut(&place) else { return Answered::TooLate };
+    pub fn answered(&mut self, event_ref: EventRef, now: u64) -> Answered {
+        let Some(out) = self.out.get_mut(&event_ref) else { return Answered::TooLate };
         if std::mem::replace(&mut out.answered, true) {
             return Answered::Again;
         }
         self.answers += 1;
-        self.deadlines.remove(&(out.deadline, place));
+        self.deadlines.remove(&(out.deadline, event_ref));
         if let Some(working) = self.batches.get_mut(&out.batch) {
             working.answered = now;
         }
@@ -365,70 +365,73 @@ impl Consumer {
     }
 
     /// The answer came to nothing: the event's time begins again.
-    pub fn reopen(&mut self, place: Place, now: u64) {
-        if let Some(out) = self.out.get_mut(&place) {
+    pub fn reopen(&mut self, event_ref: EventRef, now: u64) {
+        if let Some(out) = self.out.get_mut(&event_ref) {
             out.answered = false;
         }
-        self.progress(place, now);
+        self.progress(event_ref, now);
     }
 
-    /// Forgets what a lane is thought to wait for and does not: somebody has settled it unheard.
-    pub fn retain(&mut self, lane: LaneId, is_open: impl Fn(u64) -> bool) {
-        let known = self.keys.keys().filter(|place| place.0 == lane && !is_open(place.1));
-        for place in known.copied().collect::<Vec<_>>() {
-            self.settled(place);
+    /// Forgets what a partition is thought to wait for and does not: somebody has settled it unheard.
+    pub fn retain(&mut self, partition: PartitionId, is_open: impl Fn(u64) -> bool) {
+        let known = self.keys.keys().filter(|event_ref| event_ref.0 == partition && !is_open(event_ref.1));
+        for event_ref in known.copied().collect::<Vec<_>>() {
+            self.settled(event_ref);
         }
     }
 
     /// Whether there is an event to hand out.
     #[must_use]
     pub fn has_next(&self) -> bool {
-        self.out.len() < self.rules.max_in_flight && self.ready.keys().any(|place| self.may_go(*place))
+        self.out.len() < self.rules.max_in_flight
+            && self.ready.keys().any(|event_ref| self.may_go(*event_ref))
     }
 
     /// The program works on it: its time begins again. Whether it was handed out.
-    pub fn progress(&mut self, place: Place, now: u64) -> bool {
+    pub fn progress(&mut self, event_ref: EventRef, now: u64) -> bool {
         // The next sign may come just after a report.
-        self.out.entry(place).and_modify(|out| out.silent_since = now + REPORT);
-        self.extend(place, now)
+        self.out.entry(event_ref).and_modify(|out| out.silent_since = now + REPORT);
+        self.extend(event_ref, now)
     }
 
-    fn extend(&mut self, place: Place, now: u64) -> bool {
-        let Some(out) = self.out.get_mut(&place).filter(|out| !out.answered) else { return false };
-        self.deadlines.remove(&(out.deadline, place));
+    fn extend(&mut self, event_ref: EventRef, now: u64) -> bool {
+        let Some(out) = self.out.get_mut(&event_ref).filter(|out| !out.answered) else { return false };
+        self.deadlines.remove(&(out.deadline, event_ref));
         out.deadline = now.saturating_add(self.rules.ack_wait);
-        self.deadlines.insert((out.deadline, place))
+        self.deadlines.insert((out.deadline, event_ref))
     }
 
     /// As [`Consumer::progress`], for a handler that holds the event until its answer has arrived: whether it is still held.
-    pub fn holds(&mut self, place: Place, now: u64) -> bool {
-        self.extend(place, now) || self.out.contains_key(&place)
+    pub fn holds(&mut self, event_ref: EventRef, now: u64) -> bool {
+        self.extend(event_ref, now) || self.out.contains_key(&event_ref)
     }
 
     /// Whether an event is handed out, and its time is not over.
     #[must_use]
-    pub fn is_in_time(&self, place: Place, now: u64) -> bool {
-        self.out.get(&place).is_some_and(|out| now < out.deadline || self.batches.contains_key(&out.batch))
+    pub fn is_in_time(&self, event_ref: EventRef, now: u64) -> bool {
+        self.out
+            .get(&event_ref)
+            .is_some_and(|out| now < out.deadline || self.batches.contains_key(&out.batch))
     }
 
     /// The events whose time is over at `now`: as if the program had answered that they are to come again. The time of a
     /// batch begins again with each answer to one of its events.
     pub fn expired(&mut self, now: u64) -> Vec<Handed> {
         let mut expired = Vec::new();
-        while let Some((deadline, place)) =
+        while let Some((deadline, event_ref)) =
             self.deadlines.first().copied().filter(|(deadline, _)| *deadline <= now)
         {
-            self.deadlines.remove(&(deadline, place));
-            if let Some(out) = self.out.get_mut(&place) {
+            self.deadlines.remove(&(deadline, event_ref));
+            if let Some(out) = self.out.get_mut(&event_ref) {
                 let working = self.batches.get(&out.batch);
                 let until = working.map_or(0, |working| working.answered.saturating_add(self.rules.ack_wait));
                 if until > now {
                     out.deadline = until;
-                    self.deadlines.insert((until, place));
+                    self.deadlines.insert((until, event_ref));
                     continue;
                 }
                 out.answered = true;
-                expired.push(Handed { place, count: out.count });
+                expired.push(Handed { event_ref, count: out.count });
             }
         }
         expired
@@ -440,34 +443,35 @@ impl Consumer {
         self.deadlines.first().map(|(deadline, _)| *deadline)
     }
 
-    /// Lets a lane run empty that is to be given up.
-    pub fn drain(&mut self, lane: LaneId) {
-        let out = self.out.range((lane, 0)..=(lane, u64::MAX)).map(|(place, _)| *place);
-        self.draining.entry(lane).or_insert_with(|| out.collect());
+    /// Lets a partition run empty that is to be given up.
+    pub fn drain(&mut self, partition: PartitionId) {
+        let out = self.out.range((partition, 0)..=(partition, u64::MAX)).map(|(event_ref, _)| *event_ref);
+        self.draining.entry(partition).or_insert_with(|| out.collect());
     }
 
-    /// A lane is not to be given up after all.
-    pub fn keep(&mut self, lane: LaneId) {
-        self.draining.remove(&lane);
+    /// A partition is not to be given up after all.
+    pub fn keep(&mut self, partition: PartitionId) {
+        self.draining.remove(&partition);
     }
 
-    /// What it holds of a lane and has not handed out: nobody has seen these.
-    pub fn unread(&self, lane: LaneId) -> impl Iterator<Item = u64> {
-        self.ready.range((lane, 0)..=(lane, u64::MAX)).map(|((_, seq), _)| *seq)
+    /// What it holds of a partition and has not handed out: nobody has seen these.
+    pub fn unread(&self, partition: PartitionId) -> impl Iterator<Item = u64> {
+        self.ready.range((partition, 0)..=(partition, u64::MAX)).map(|((_, seq), _)| *seq)
     }
 
-    /// Forgets all about a lane.
-    pub fn drop_lane(&mut self, lane: LaneId) {
-        self.suspects.remove(|place| place.0 == lane);
-        self.ready.retain(|place, _| place.0 != lane);
-        let out: Vec<Place> = self.out.range((lane, 0)..=(lane, u64::MAX)).map(|(place, _)| *place).collect();
-        for place in out {
-            self.forget_out(place);
+    /// Forgets all about a partition.
+    pub fn drop_partition(&mut self, partition: PartitionId) {
+        self.suspects.remove(|event_ref| event_ref.0 == partition);
+        self.ready.retain(|event_ref, _| event_ref.0 != partition);
+        let out: Vec<EventRef> =
+            self.out.range((partition, 0)..=(partition, u64::MAX)).map(|(event_ref, _)| *event_ref).collect();
+        for event_ref in out {
+            self.forget_out(event_ref);
         }
-        self.deadlines.retain(|(_, place)| place.0 != lane);
-        self.keys.retain(|place, _| place.0 != lane);
-        self.order.retain(|(other, _), _| *other != lane);
-        self.draining.remove(&lane);
+        self.deadlines.retain(|(_, event_ref)| event_ref.0 != partition);
+        self.keys.retain(|event_ref, _| event_ref.0 != partition);
+        self.order.retain(|(other, _), _| *other != partition);
+        self.draining.remove(&partition);
     }
 }
 

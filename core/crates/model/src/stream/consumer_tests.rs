@@ -11,7 +11,7 @@ fn consumer(max_in_flight: usize) -> Consumer {
 }
 
 fn seqs(consumer: &mut Consumer, now: u64) -> Vec<u64> {
-    std::iter::from_fn(|| consumer.next(now, 0)).map(|handed| handed.place.1).collect()
+    std::iter::from_fn(|| consumer.next(now, 0)).map(|handed| handed.event_ref.1).collect()
 }
 
 #[test]
@@ -31,7 +31,7 @@ fn an_event_that_is_not_answered_expires_unless_there_is_progress() {
     assert_eq!(consumer.deadline(), Some(100));
     assert!(consumer.progress((0, 2), 50));
     assert_eq!(consumer.expired(99), []);
-    assert_eq!(consumer.expired(100), [Handed { place: (0, 1), count: 3 }]);
+    assert_eq!(consumer.expired(100), [Handed { event_ref: (0, 1), count: 3 }]);
     assert!(!consumer.progress((0, 1), 100), "its time is over");
     assert_eq!(
         (consumer.answered((0, 1), 0), consumer.answered((0, 2), 0)),
@@ -116,7 +116,7 @@ fn progress_postpones_the_end() {
     consumer.taken((0, 2), 3, None);
     seqs(&mut consumer, 0);
     assert!(consumer.progress((0, 2), 50));
-    assert_eq!(consumer.expired(150), [Handed { place: (0, 2), count: 3 }]);
+    assert_eq!(consumer.expired(150), [Handed { event_ref: (0, 2), count: 3 }]);
     assert_eq!(consumer.deadline(), None);
 }
 
@@ -138,19 +138,19 @@ fn events_of_a_key_go_one_after_the_other() {
 }
 
 #[test]
-fn a_lane_that_is_given_up_hands_out_nothing_more_once_its_running_events_are_settled() {
+fn a_partition_that_is_given_up_hands_out_nothing_more_once_its_running_events_are_settled() {
     let mut consumer = consumer(9);
     (0..=2).for_each(|seq| consumer.taken((3, seq), 1, Some(seq)));
     consumer.next(0, 0);
     consumer.drain(3);
-    assert_eq!(consumer.next(0, 0).map(|handed| handed.place), Some((3, 1)));
+    assert_eq!(consumer.next(0, 0).map(|handed| handed.event_ref), Some((3, 1)));
     consumer.settled((3, 0));
     consumer.drain(3);
     assert_eq!((consumer.next(0, 0), consumer.is_busy(3), consumer.is_busy(4)), (None, true, false));
     assert_eq!(consumer.unread(3).collect::<Vec<_>>(), [2]);
     consumer.keep(3);
-    assert_eq!(consumer.next(0, 0).map(|handed| handed.place), Some((3, 2)), "it is kept after all");
-    consumer.drop_lane(3);
+    assert_eq!(consumer.next(0, 0).map(|handed| handed.event_ref), Some((3, 2)), "it is kept after all");
+    consumer.drop_partition(3);
     assert!(!consumer.is_busy(3) && consumer.deadline().is_none());
 }
 
@@ -175,7 +175,7 @@ proptest! {
                 }
                 (1, _) => {
                     if let Some(handed) = consumer.next(now, 0) {
-                        let seq = handed.place.1;
+                        let seq = handed.event_ref.1;
                         let older = unsettled.range(..seq).any(|(_, key)| *key == unsettled[&seq]);
                         prop_assert!(!older && !out.contains_key(&seq), "{} goes too early", seq);
                         out.insert(seq, now + 100);
@@ -192,7 +192,7 @@ proptest! {
                     consumer.taken((0, seq), 2, Some(unsettled[&seq]));
                 }
                 _ => for handed in consumer.expired(now) {
-                    let seq = handed.place.1;
+                    let seq = handed.event_ref.1;
                     prop_assert!(out.remove(&seq).is_some_and(|deadline| deadline <= now));
                     consumer.returned((0, seq), Some(unsettled[&seq]));
                     consumer.taken((0, seq), 2, Some(unsettled[&seq]));

@@ -1,6 +1,6 @@
 //! A position in a stream: what it has not seen comes in order and once, and what it cannot see any more is reported as a gap.
 //!
-//! Guarantees: numbers only rise within a life of the stream; between two events, every number that is missing is
+//! Guarantees: numbers only rise within an incarnation of the stream; between two events, every number that is missing is
 //! either an event that was removed or stands in a [`Gap`].
 //! Relies on: pages of the log begin with the first event that is still there, if that is later than what was asked.
 
@@ -15,7 +15,7 @@ pub enum Step {
     Seen,
     /// Events between were missed: they are to be read from the log, or, if it comes from there, are gone.
     Hole,
-    /// It belongs to a newer life of the stream.
+    /// It belongs to a newer incarnation of the stream.
     NewGeneration,
 }
 
@@ -32,12 +32,12 @@ pub struct Gap {
 
 /// What a new generation of a stream means to a position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Turn {
+pub enum Transition {
     /// It goes on as if nothing had happened.
     On,
     /// The engine has lost events that were seen here: those of the gap. Others have their numbers now.
     Back(Gap),
-    /// The life of the stream that it was in has ended.
+    /// The incarnation of the stream that it was in has ended.
     Ended,
 }
 
@@ -59,7 +59,7 @@ impl Cursor {
 
     /// The last event that was seen, by the newest generation that has it: an engine forgets the oldest ones.
     #[must_use]
-    pub const fn place(&self) -> EventId {
+    pub const fn position(&self) -> EventId {
         EventId { generation: self.generation, seq: self.at.seq }
     }
 
@@ -82,27 +82,27 @@ impl Cursor {
     }
 
     /// The stream has come to another generation, in whose history `common` is what is left up to this position; nothing
-    /// if it is another life of the stream.
-    pub fn turn(&mut self, common: Option<EventId>, generation: u64) -> Turn {
+    /// if it is another incarnation of the stream.
+    pub fn enter_generation(&mut self, common: Option<EventId>, generation: u64) -> Transition {
         let was = self.at;
         self.generation = generation;
         let Some(common) = common else {
             self.at = EventId { generation, seq: 0 };
-            return if was.generation == 0 { Turn::On } else { Turn::Ended };
+            return if was.generation == 0 { Transition::On } else { Transition::Ended };
         };
         if common.seq >= was.seq {
-            return Turn::On;
+            return Transition::On;
         }
         self.at = common;
         let next = common.seq + 1;
-        Turn::Back(Gap {
+        Transition::Back(Gap {
             first_missing: EventId { seq: next, ..was },
             next: EventId { generation, seq: next },
             count: was.seq - common.seq,
         })
     }
 
-    /// Goes on before the event `first` of the same life, because all until there is gone: the gap, if there is one.
+    /// Goes on before the event `first` of the same incarnation, because all until there is gone: the gap, if there is one.
     pub fn pass_to(&mut self, first: u64) -> Option<Gap> {
         let next = self.next();
         let id = |seq| EventId { generation: self.generation, seq };
@@ -164,10 +164,10 @@ mod tests {
     }
 
     #[test]
-    fn a_new_life_begins_at_its_first_event() {
+    fn a_new_incarnation_begins_at_its_first_event() {
         let mut cursor = Cursor::behind(EventId { generation: 7, seq: 50 });
         assert_eq!(cursor.step(&batch(8, 1, 1)), Step::NewGeneration);
-        assert_eq!(cursor.turn(None, 8), Turn::Ended);
+        assert_eq!(cursor.enter_generation(None, 8), Transition::Ended);
         assert_eq!(seqs(&mut cursor, &batch(8, 1, 2)), (None, vec![1, 2]));
         assert_eq!(cursor.at, EventId { generation: 8, seq: 2 });
     }
@@ -178,9 +178,9 @@ mod tests {
         let mut cursor = Cursor::behind(id(7, 6));
         assert_eq!(cursor.step(&batch(8, 7, 1)), Step::NewGeneration);
         let gap = Gap { first_missing: id(7, 4), next: id(8, 4), count: 3 };
-        assert_eq!(cursor.turn(Some(id(7, 3)), 8), Turn::Back(gap));
+        assert_eq!(cursor.enter_generation(Some(id(7, 3)), 8), Transition::Back(gap));
         assert_eq!(seqs(&mut cursor, &batch(8, 4, 2)), (None, vec![4, 5]));
-        assert_eq!(cursor.turn(Some(id(8, 5)), 9), Turn::On, "nothing was lost");
+        assert_eq!(cursor.enter_generation(Some(id(8, 5)), 9), Transition::On, "nothing was lost");
         assert_eq!(seqs(&mut cursor, &batch(9, 6, 1)), (None, vec![6]));
     }
 
@@ -188,10 +188,10 @@ mod tests {
     fn a_position_outlives_the_generation_of_its_event() {
         let id = |generation, seq| EventId { generation, seq };
         let mut cursor = Cursor::behind(id(7, 6));
-        assert_eq!(cursor.turn(Some(id(7, 6)), 8), Turn::On);
+        assert_eq!(cursor.enter_generation(Some(id(7, 6)), 8), Transition::On);
         let forgotten = Lineage::new(vec![id(8, 7), id(9, 7)], 6);
         assert_eq!(forgotten.common(cursor.at), None);
-        assert_eq!(cursor.turn(forgotten.common(cursor.place()), 9), Turn::On);
+        assert_eq!(cursor.enter_generation(forgotten.common(cursor.position()), 9), Transition::On);
         assert_eq!(cursor.at, id(7, 6));
     }
 

@@ -1,8 +1,8 @@
-//! The errors with which the pending events of a lane have failed. Events with the same error share its text.
+//! The errors with which the pending events of a partition have failed. Events with the same error share its text.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// How many different errors a lane keeps. Those that came first stay, so the oldest events have theirs.
+/// How many different errors a partition keeps. Those that came first stay, so the oldest events have theirs.
 const TEXTS: usize = 16;
 
 /// The most bytes of an error. Consumers read them with their group.

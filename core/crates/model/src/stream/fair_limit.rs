@@ -22,7 +22,7 @@ pub struct Share {
 }
 
 impl Share {
-    const fn held(self) -> usize {
+    const fn in_flight(self) -> usize {
         self.running + self.granted
     }
 }
@@ -34,7 +34,7 @@ pub struct FairLimit {
     pub changed: BTreeSet<MemberId>,
     limit: usize,
     /// The sum of all running handlers and granted permits.
-    held: usize,
+    in_flight: usize,
     shares: BTreeMap<MemberId, Share>,
     /// The members that want permits, the longest wait first.
     queue: VecDeque<MemberId>,
@@ -81,7 +81,7 @@ impl FairLimit {
     /// Removes a member, and frees all of its permits.
     pub fn leave(&mut self, member: MemberId) {
         self.reset(member, 0);
-        self.held -= self.shares.remove(&member).map_or(0, Share::held);
+        self.in_flight -= self.shares.remove(&member).map_or(0, Share::in_flight);
         self.grant();
     }
 
@@ -116,7 +116,7 @@ impl FairLimit {
         // A member that has left has freed these permits already.
         let Some(share) = self.shares.get_mut(&member) else { return };
         share.running -= handlers;
-        self.held -= handlers;
+        self.in_flight -= handlers;
         self.grant();
     }
 
@@ -124,7 +124,7 @@ impl FairLimit {
     fn reset(&mut self, member: MemberId, wanted: usize) {
         let wanted = if self.is_shared() { wanted } else { 0 };
         let Some(share) = self.shares.get_mut(&member) else { return };
-        self.held -= std::mem::take(&mut share.granted);
+        self.in_flight -= std::mem::take(&mut share.granted);
         share.wanted = wanted;
         self.queue.retain(|waiting| *waiting != member);
         self.queue.extend((wanted > 0).then_some(member));
@@ -133,9 +133,9 @@ impl FairLimit {
 
     fn grant(&mut self) {
         if !self.is_shared() {
-            return self.grant_to(self.last_member, self.limit.saturating_sub(self.held));
+            return self.grant_to(self.last_member, self.limit.saturating_sub(self.in_flight));
         }
-        while self.held < self.limit
+        while self.in_flight < self.limit
             && let Some(member) = self.dequeue()
         {
             self.grant_to(member, 1);
@@ -147,7 +147,7 @@ impl FairLimit {
 
     fn dequeue(&mut self) -> Option<MemberId> {
         let position =
-            (0..self.queue.len()).min_by_key(|position| self.share(self.queue[*position]).held())?;
+            (0..self.queue.len()).min_by_key(|position| self.share(self.queue[*position]).in_flight())?;
         self.queue.remove(position)
     }
 
@@ -155,7 +155,7 @@ impl FairLimit {
         let Some(share) = self.shares.get_mut(&member) else { return };
         share.granted += permits;
         share.wanted = share.wanted.saturating_sub(permits);
-        self.held += permits;
+        self.in_flight += permits;
         self.changed.insert(member);
     }
 }

@@ -62,11 +62,11 @@ proptest! {
                 5 | 6 => limit.start(member, count.min(share.granted), count),
                 _ => limit.finish(member, count.min(share.running)),
             }
-            let held: usize = limit.shares.values().map(|share| share.held()).sum();
-            prop_assert_eq!(held, limit.held);
+            let in_flight: usize = limit.shares.values().map(|share| share.in_flight()).sum();
+            prop_assert_eq!(in_flight, limit.in_flight);
             for share in limit.shares.values() {
-                prop_assert!(share.granted == 0 || held <= limit.limit());
-                prop_assert!(share.wanted == 0 || held >= limit.limit());
+                prop_assert!(share.granted == 0 || in_flight <= limit.limit());
+                prop_assert!(share.wanted == 0 || in_flight >= limit.limit());
             }
         }
     }

@@ -3,11 +3,11 @@
 //! Guarantees: an event that the group has taken from the log is, until it is settled, in exactly one place: held by
 //! one consumer, or waiting to be delivered again. What a consumer that is not a member (any more) asks for is
 //! refused, so one that was thought dead cannot undo what others have done since.
-//! Relies on: the log numbers events without holes; a consumer that takes fresh events has read the log from the lane's
+//! Relies on: the log numbers events without holes; a consumer that takes fresh events has read the log from the partition's
 //! cursor on and left out only what the group does not want.
 //!
-//! A *lane* is a part of the stream with a cursor of its own. Without order there is one that all consumers take from.
-//! With order by key there is one for each partition of the keys, with total order one for all; such a lane has one
+//! A *partition* is a part of the stream with a cursor of its own. Without order there is one that all consumers take from.
+//! With order by key there is one for each partition of the keys, with total order one for all; such a partition has one
 //! owner at a time. Acknowledging touches nothing but what the consumer itself holds, so consumers do not get in each
 //! other's way; [`Group::touches`] says to an engine which parts an operation reads and writes.
 
@@ -21,8 +21,8 @@ pub use self::activity::Activity;
 pub use self::edit::{Control, Edit, Pending};
 use super::crashes::Crashes;
 use super::failures::Failures;
-use super::ranges::{Held, Ranges};
-pub use super::settings::LaneId;
+use super::ranges::{InFlight, Ranges};
+pub use super::settings::PartitionId;
 use super::settings::Settings;
 use crate::handler::lease::LEASE;
 
@@ -32,8 +32,8 @@ pub type ConsumerId = u64;
 /// A run of event numbers: the first and the last.
 pub type Run = (u64, u64);
 
-/// An event of a lane.
-pub type Place = (LaneId, u64);
+/// An event of a partition.
+pub type EventRef = (PartitionId, u64);
 
 /// An event that is to be delivered again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,7 +46,7 @@ pub struct Waiting {
 
 /// A part of the stream as the group goes through it.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
-pub struct Lane {
+pub struct Partition {
     /// The last event that was looked at.
     pub cursor: u64,
     /// The one consumer that may take from it, in groups with order.
@@ -66,10 +66,10 @@ pub struct Member {
     pub beat: u64,
     /// The length of its lease in milliseconds, unless it is the default.
     pub lease: Option<u64>,
-    /// Whether it is to own no more lanes.
+    /// Whether it is to own no more partitions.
     pub is_leaving: bool,
-    /// What it holds of each lane.
-    pub held: BTreeMap<LaneId, Ranges>,
+    /// What it holds of each partition.
+    pub in_flight: BTreeMap<PartitionId, Ranges>,
     /// Its last report.
     pub activity: Option<Activity>,
 }
@@ -77,7 +77,7 @@ pub struct Member {
 impl Member {
     /// Whether its last heartbeat is younger than its lease. Only operators judge by the engine's clock.
     #[must_use]
-    pub fn lives(&self, now: u64) -> bool {
+    pub fn is_alive(&self, now: u64) -> bool {
         self.beat.saturating_add(self.lease.unwrap_or(LEASE)) > now
     }
 }
@@ -85,9 +85,9 @@ impl Member {
 /// The state of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Group {
-    lanes: Vec<Lane>,
+    partitions: Vec<Partition>,
     members: BTreeMap<ConsumerId, Member>,
-    /// Whether a lane has to be claimed before it is taken from.
+    /// Whether a partition has to be claimed before it is taken from.
     owned: bool,
     /// Shared, since a group is cloned for each request.
     control: Option<Arc<Control>>,
@@ -96,18 +96,18 @@ pub struct Group {
 /// A part of a group that an operation reads or writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Part {
-    /// A lane.
-    Lane(LaneId),
+    /// A partition.
+    Partition(PartitionId),
     /// A member.
     Member(ConsumerId),
 }
 
-/// What is taken from one lane.
+/// What is taken from one partition.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Taking {
-    /// Which lane.
-    pub lane: LaneId,
+    /// Which partition.
+    pub partition: PartitionId,
     /// Where its cursor was when the log was read.
     pub from: u64,
     /// Where it is to be.
@@ -119,10 +119,10 @@ pub struct Taking {
 }
 
 impl Taking {
-    /// Takes nothing yet from a lane whose cursor is there.
+    /// Takes nothing yet from a partition whose cursor is there.
     #[must_use]
-    pub fn at(lane: LaneId, cursor: u64) -> Self {
-        Self { lane, from: cursor, to: cursor, ..Self::default() }
+    pub fn at(partition: PartitionId, cursor: u64) -> Self {
+        Self { partition, from: cursor, to: cursor, ..Self::default() }
     }
 
     /// One more event.
@@ -141,12 +141,12 @@ impl Taking {
     }
 }
 
-/// What is settled of one lane.
+/// What is settled of one partition.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Settling {
-    /// Which lane.
-    pub lane: LaneId,
+    /// Which partition.
+    pub partition: PartitionId,
     /// They need not be delivered again.
     pub done: Vec<Run>,
     /// Each is to be delivered again, not before this moment.
@@ -180,19 +180,19 @@ pub enum Request {
     Drain,
     /// Tell operators what it does.
     Report(Activity),
-    /// Take events, from all of these lanes or from none.
+    /// Take events, from all of these partitions or from none.
     Take(Vec<Taking>),
     /// Be done with events that it holds.
     Settle {
         /// Which ones.
         parts: Vec<Settling>,
         /// Whether all or nothing is to be done.
-        whole: bool,
+        is_atomic: bool,
     },
-    /// Own a lane that nobody owns.
-    Claim(LaneId),
-    /// Give a lane up, with all that it holds of it.
-    Release(LaneId),
+    /// Own a partition that nobody owns.
+    Claim(PartitionId),
+    /// Give a partition up, with all that it holds of it.
+    Release(PartitionId),
     /// Cease to be a member: what it holds waits for others, from now on.
     Leave,
     /// Take a member for dead that has sent no heartbeat since its count was this: as if it had left, and its events count a crash.
@@ -202,18 +202,18 @@ pub enum Request {
 impl Request {
     /// Acknowledges one event.
     #[must_use]
-    pub fn ack((lane, seq): Place) -> Self {
+    pub fn ack((partition, seq): EventRef) -> Self {
         Self::Settle {
-            parts: vec![Settling { lane, done: vec![(seq, seq)], ..Settling::default() }],
-            whole: true,
+            parts: vec![Settling { partition, done: vec![(seq, seq)], ..Settling::default() }],
+            is_atomic: true,
         }
     }
 
     /// The new cursor, if it takes new events.
     #[must_use]
     pub fn taken_up_to(&self) -> Option<u64> {
-        let Self::Take(lanes) = self else { return None };
-        lanes.iter().filter(|taking| taking.to > taking.from).map(|taking| taking.to).max()
+        let Self::Take(partitions) = self else { return None };
+        partitions.iter().filter(|taking| taking.to > taking.from).map(|taking| taking.to).max()
     }
 
     /// Whether other consumers may have something to do because of it.
@@ -234,33 +234,37 @@ pub enum Answer {
     /// It is done.
     Done,
     /// These events it does not hold (any more); the others are settled, unless all was to be done or nothing.
-    Lost(Vec<Place>),
-    /// Nothing is done: others have taken from these lanes, whose cursors are here now, or have what was waiting; or the
+    Lost(Vec<EventRef>),
+    /// Nothing is done: others have taken from these partitions, whose cursors are here now, or have what was waiting; or the
     /// group is paused.
-    Moved(Vec<(LaneId, u64)>),
-    /// Nothing is done: it is no member, or not the owner of a lane.
+    Moved(Vec<(PartitionId, u64)>),
+    /// Nothing is done: it is no member, or not the owner of a partition.
     Fenced,
 }
 
 impl Group {
-    /// A new group that begins behind the event `after`; `ordered` says how many lanes with an owner each it has.
+    /// A new group that begins behind the event `after`; `ordered` says how many partitions with an owner each it has.
     #[must_use]
-    pub fn new(after: u64, ordered: Option<LaneId>) -> Self {
-        let lane = Lane { cursor: after, ..Lane::default() };
-        let lanes = vec![lane; usize::from(ordered.unwrap_or(1).max(1))];
-        Self { lanes, members: BTreeMap::new(), owned: ordered.is_some(), control: None }
+    pub fn new(after: u64, ordered: Option<PartitionId>) -> Self {
+        let partition = Partition { cursor: after, ..Partition::default() };
+        let partitions = vec![partition; usize::from(ordered.unwrap_or(1).max(1))];
+        Self { partitions, members: BTreeMap::new(), owned: ordered.is_some(), control: None }
     }
 
     /// A group of these parts.
     #[must_use]
-    pub const fn from_parts(lanes: Vec<Lane>, members: BTreeMap<ConsumerId, Member>, owned: bool) -> Self {
-        Self { lanes, members, owned, control: None }
+    pub const fn from_parts(
+        partitions: Vec<Partition>,
+        members: BTreeMap<ConsumerId, Member>,
+        owned: bool,
+    ) -> Self {
+        Self { partitions, members, owned, control: None }
     }
 
-    /// Its lanes.
+    /// Its partitions.
     #[must_use]
-    pub fn lanes(&self) -> &[Lane] {
-        &self.lanes
+    pub fn partitions(&self) -> &[Partition] {
+        &self.partitions
     }
 
     /// Its members.
@@ -269,10 +273,10 @@ impl Group {
         &self.members
     }
 
-    /// Replaces a lane by what an engine holds of it.
-    pub fn set_lane(&mut self, lane: LaneId, state: Lane) {
-        if let Some(held) = self.lanes.get_mut(usize::from(lane)) {
-            *held = state;
+    /// Replaces a partition by what an engine holds of it.
+    pub fn set_partition(&mut self, partition: PartitionId, state: Partition) {
+        if let Some(in_flight) = self.partitions.get_mut(usize::from(partition)) {
+            *in_flight = state;
         }
     }
 
@@ -293,49 +297,56 @@ impl Group {
     /// The same, if a consumer had settled all that it holds.
     #[must_use]
     pub fn floor_without(&self, consumer: Option<ConsumerId>) -> u64 {
-        let lane =
-            |lane: &Lane| lane.waiting.keys().next().map_or(lane.cursor, |first| lane.cursor.min(first - 1));
+        let partition = |partition: &Partition| {
+            partition.waiting.keys().next().map_or(partition.cursor, |first| partition.cursor.min(first - 1))
+        };
         let others = self.members.iter().filter(|(id, _)| Some(**id) != consumer);
-        let held =
-            others.flat_map(|(_, member)| member.held.values()).filter_map(|spans| Some(spans.first()? - 1));
-        self.lanes.iter().map(lane).chain(held).min().unwrap_or(0)
+        let in_flight = others
+            .flat_map(|(_, member)| member.in_flight.values())
+            .filter_map(|spans| Some(spans.first()? - 1));
+        self.partitions.iter().map(partition).chain(in_flight).min().unwrap_or(0)
     }
 
     /// How many events have been delivered and are not settled, those that wait to be delivered again included.
     #[must_use]
     pub fn pending(&self) -> u64 {
-        let held = self.members.values().flat_map(|member| member.held.values()).map(Ranges::len);
-        held.sum::<u64>() + self.lanes.iter().map(|lane| lane.waiting.len() as u64).sum::<u64>()
+        let in_flight = self.members.values().flat_map(|member| member.in_flight.values()).map(Ranges::len);
+        in_flight.sum::<u64>()
+            + self.partitions.iter().map(|partition| partition.waiting.len() as u64).sum::<u64>()
     }
 
     /// Since when the event is held that has been held for longest.
     #[must_use]
     pub fn oldest(&self) -> Option<u64> {
-        let spans = self.members.values().flat_map(|member| member.held.values());
-        spans.flat_map(|spans| spans.runs().map(|(_, _, held)| held.since)).min()
+        let spans = self.members.values().flat_map(|member| member.in_flight.values());
+        spans.flat_map(|spans| spans.runs().map(|(_, _, in_flight)| in_flight.since)).min()
     }
 
     /// Which parts a request of `consumer` reads and writes.
     #[must_use]
     pub fn touches(&self, consumer: ConsumerId, request: &Request) -> Vec<Part> {
         let me = Part::Member(consumer);
-        let lanes: Vec<LaneId> = match request {
+        let partitions: Vec<PartitionId> = match request {
             Request::Join { .. } | Request::Lease(_) | Request::Drain | Request::Report(_) => Vec::new(),
-            Request::Take(lanes) => lanes.iter().map(|taking| taking.lane).collect(),
+            Request::Take(partitions) => partitions.iter().map(|taking| taking.partition).collect(),
             Request::Settle { parts, .. } => {
-                parts.iter().filter(|part| part.returns()).map(|part| part.lane).collect()
+                parts.iter().filter(|part| part.returns()).map(|part| part.partition).collect()
             }
-            Request::Claim(lane) | Request::Release(lane) => vec![*lane],
+            Request::Claim(partition) | Request::Release(partition) => vec![*partition],
             Request::Leave => return self.of_member(consumer),
             Request::Evict(other, _) => return self.of_member(*other),
         };
-        lanes.into_iter().map(Part::Lane).chain([me]).collect()
+        partitions.into_iter().map(Part::Partition).chain([me]).collect()
     }
 
     fn of_member(&self, consumer: ConsumerId) -> Vec<Part> {
-        let held = self.members.get(&consumer).map(|member| member.held.keys().copied());
-        let owned = (0..).zip(&self.lanes).filter(|(_, lane)| lane.owner == Some(consumer)).map(|(id, _)| id);
-        let mut parts: Vec<Part> = held.into_iter().flatten().chain(owned).map(Part::Lane).collect();
+        let in_flight = self.members.get(&consumer).map(|member| member.in_flight.keys().copied());
+        let owned = (0..)
+            .zip(&self.partitions)
+            .filter(|(_, partition)| partition.owner == Some(consumer))
+            .map(|(id, _)| id);
+        let mut parts: Vec<Part> =
+            in_flight.into_iter().flatten().chain(owned).map(Part::Partition).collect();
         parts.push(Part::Member(consumer));
         parts.sort_unstable();
         parts.dedup();
@@ -365,10 +376,10 @@ impl Group {
                 self.members.entry(consumer).or_default().activity = Some(activity.clone());
                 Answer::Done
             }
-            Request::Take(lanes) => self.take(consumer, lanes, now),
-            Request::Settle { parts, whole } => self.settle(consumer, parts, *whole),
-            Request::Claim(lane) => self.claim(consumer, *lane),
-            Request::Release(lane) => self.release(consumer, *lane),
+            Request::Take(partitions) => self.take(consumer, partitions, now),
+            Request::Settle { parts, is_atomic } => self.settle(consumer, parts, *is_atomic),
+            Request::Claim(partition) => self.claim(consumer, *partition),
+            Request::Release(partition) => self.release(consumer, *partition),
             Request::Leave => self.leave(consumer),
             Request::Evict(other, beat) => match self.members.get(other) {
                 Some(member) if member.beat == *beat => self.evict(*other),
@@ -377,71 +388,72 @@ impl Group {
         }
     }
 
-    /// The lane, if `consumer` may take from it.
-    fn lane(&mut self, consumer: ConsumerId, lane: LaneId) -> Option<&mut Lane> {
+    /// The partition, if `consumer` may take from it.
+    fn partition(&mut self, consumer: ConsumerId, partition: PartitionId) -> Option<&mut Partition> {
         let owned = self.owned;
-        let lane = self.lanes.get_mut(usize::from(lane))?;
-        (!owned || lane.owner == Some(consumer)).then_some(lane)
+        let partition = self.partitions.get_mut(usize::from(partition))?;
+        (!owned || partition.owner == Some(consumer)).then_some(partition)
     }
 
-    fn take(&mut self, consumer: ConsumerId, lanes: &[Taking], now: u64) -> Answer {
+    fn take(&mut self, consumer: ConsumerId, partitions: &[Taking], now: u64) -> Answer {
         let (mut moved, is_paused) = (Vec::new(), self.control().is_paused);
-        for Taking { lane: id, from, again, .. } in lanes {
-            let Some(lane) = self.lane(consumer, *id) else { return Answer::Fenced };
-            let due = |seq: &u64| lane.waiting.get(seq).is_some_and(|waiting| waiting.due <= now);
-            if lane.cursor != *from || !again.iter().all(due) || is_paused {
-                moved.push((*id, lane.cursor));
+        for Taking { partition: id, from, again, .. } in partitions {
+            let Some(partition) = self.partition(consumer, *id) else { return Answer::Fenced };
+            let due = |seq: &u64| partition.waiting.get(seq).is_some_and(|waiting| waiting.due <= now);
+            if partition.cursor != *from || !again.iter().all(due) || is_paused {
+                moved.push((*id, partition.cursor));
             }
         }
         if !moved.is_empty() {
             return Answer::Moved(moved);
         }
-        for taking in lanes {
-            self.forget_settled(taking.lane);
+        for taking in partitions {
+            self.forget_settled(taking.partition);
             self.take_from(consumer, taking, now);
         }
         Answer::Done
     }
 
-    /// Drops the crashes and the errors of settled events. An acknowledgement cannot, because it does not write the lane.
-    fn forget_settled(&mut self, id: LaneId) {
-        let Some(Lane { waiting, crashes, failures, .. }) = self.lanes.get_mut(usize::from(id)) else {
-            return;
-        };
-        let is_held = |seq| {
-            self.members
-                .values()
-                .filter_map(|member| member.held.get(&id))
-                .any(|held| held.get(seq).is_some())
-        };
-        crashes.retain(|seq, _| waiting.contains_key(seq) || is_held(*seq));
-        failures.retain(|seq| waiting.contains_key(&seq) || is_held(seq));
-    }
-
-    fn take_from(&mut self, consumer: ConsumerId, taking: &Taking, now: u64) {
-        let (Some(lane), Some(member)) =
-            (self.lanes.get_mut(usize::from(taking.lane)), self.members.get_mut(&consumer))
+    /// Drops the crashes and the errors of settled events. An acknowledgement cannot, because it does not write the partition.
+    fn forget_settled(&mut self, id: PartitionId) {
+        let Some(Partition { waiting, crashes, failures, .. }) = self.partitions.get_mut(usize::from(id))
         else {
             return;
         };
-        lane.cursor = taking.to.max(taking.from);
-        let mut held = member.held.remove(&taking.lane).unwrap_or_default();
+        let is_in_flight = |seq| {
+            self.members
+                .values()
+                .filter_map(|member| member.in_flight.get(&id))
+                .any(|in_flight| in_flight.get(seq).is_some())
+        };
+        crashes.retain(|seq, _| waiting.contains_key(seq) || is_in_flight(*seq));
+        failures.retain(|seq| waiting.contains_key(&seq) || is_in_flight(seq));
+    }
+
+    fn take_from(&mut self, consumer: ConsumerId, taking: &Taking, now: u64) {
+        let (Some(partition), Some(member)) =
+            (self.partitions.get_mut(usize::from(taking.partition)), self.members.get_mut(&consumer))
+        else {
+            return;
+        };
+        partition.cursor = taking.to.max(taking.from);
+        let mut in_flight = member.in_flight.remove(&taking.partition).unwrap_or_default();
         for (first, last) in &taking.fresh {
-            held.insert(*first, *last, Held { count: 1, since: now });
+            in_flight.insert(*first, *last, InFlight { count: 1, since: now });
         }
         for seq in &taking.again {
-            if let Some(waiting) = lane.waiting.remove(seq) {
-                held.insert(*seq, *seq, Held { count: waiting.count + 1, since: now });
+            if let Some(waiting) = partition.waiting.remove(seq) {
+                in_flight.insert(*seq, *seq, InFlight { count: waiting.count + 1, since: now });
             }
         }
-        if !held.is_empty() {
-            member.held.insert(taking.lane, held);
+        if !in_flight.is_empty() {
+            member.in_flight.insert(taking.partition, in_flight);
         }
     }
 
-    fn settle(&mut self, consumer: ConsumerId, parts: &[Settling], whole: bool) -> Answer {
+    fn settle(&mut self, consumer: ConsumerId, parts: &[Settling], is_atomic: bool) -> Answer {
         let Some(member) = self.members.get(&consumer) else { return Answer::Fenced };
-        if whole {
+        if is_atomic {
             let lost = lost(member, parts);
             if !lost.is_empty() {
                 return Answer::Lost(lost);
@@ -454,96 +466,97 @@ impl Group {
         if lost.is_empty() { Answer::Done } else { Answer::Lost(lost) }
     }
 
-    fn settle_part(&mut self, consumer: ConsumerId, part: &Settling, lost: &mut Vec<Place>) {
-        let (Some(lane), Some(member)) =
-            (self.lanes.get_mut(usize::from(part.lane)), self.members.get_mut(&consumer))
+    fn settle_part(&mut self, consumer: ConsumerId, part: &Settling, lost: &mut Vec<EventRef>) {
+        let (Some(partition), Some(member)) =
+            (self.partitions.get_mut(usize::from(part.partition)), self.members.get_mut(&consumer))
         else {
             return;
         };
-        let mut held = member.held.remove(&part.lane).unwrap_or_default();
+        let mut in_flight = member.in_flight.remove(&part.partition).unwrap_or_default();
         for seq in numbers(&part.done) {
-            if held.remove(seq).is_none() {
-                lost.push((part.lane, seq));
+            if in_flight.remove(seq).is_none() {
+                lost.push((part.partition, seq));
             }
         }
         let back = part.back.iter().map(|(seq, due)| (*seq, *due, 0));
         // What nobody has seen was not delivered.
         for (seq, due, uncounted) in back.chain(numbers(&part.unread).map(|seq| (seq, 0, 1))) {
-            match held.remove(seq) {
+            match in_flight.remove(seq) {
                 Some(was) => {
                     let count = was.count.saturating_sub(uncounted);
-                    lane.waiting.insert(seq, Waiting { count, due });
-                    if let Some(crashes) = lane.crashes.get_mut(&seq).filter(|_| uncounted == 0) {
+                    partition.waiting.insert(seq, Waiting { count, due });
+                    if let Some(crashes) = partition.crashes.get_mut(&seq).filter(|_| uncounted == 0) {
                         crashes.rank = 0;
                     }
                 }
-                None => lost.push((part.lane, seq)),
+                None => lost.push((part.partition, seq)),
             }
         }
-        for (seq, error) in part.errors.iter().filter(|(seq, _)| lane.waiting.contains_key(seq)) {
-            lane.failures.add(*seq, error);
+        for (seq, error) in part.errors.iter().filter(|(seq, _)| partition.waiting.contains_key(seq)) {
+            partition.failures.add(*seq, error);
         }
-        if !held.is_empty() {
-            member.held.insert(part.lane, held);
+        if !in_flight.is_empty() {
+            member.in_flight.insert(part.partition, in_flight);
         }
     }
 
-    fn claim(&mut self, consumer: ConsumerId, id: LaneId) -> Answer {
-        let Some(lane) = self.lanes.get_mut(usize::from(id)) else { return Answer::Fenced };
-        match lane.owner {
+    fn claim(&mut self, consumer: ConsumerId, id: PartitionId) -> Answer {
+        let Some(partition) = self.partitions.get_mut(usize::from(id)) else { return Answer::Fenced };
+        match partition.owner {
             Some(owner) if owner != consumer && self.members.contains_key(&owner) => Answer::Fenced,
             _ => {
-                lane.owner = Some(consumer);
+                partition.owner = Some(consumer);
                 Answer::Done
             }
         }
     }
 
-    fn release(&mut self, consumer: ConsumerId, id: LaneId) -> Answer {
-        let Some(lane) = self.lane(consumer, id) else { return Answer::Fenced };
-        lane.owner = None;
-        let held = self.members.get_mut(&consumer).and_then(|member| member.held.remove(&id));
-        self.put_back(id, held.as_ref());
+    fn release(&mut self, consumer: ConsumerId, id: PartitionId) -> Answer {
+        let Some(partition) = self.partition(consumer, id) else { return Answer::Fenced };
+        partition.owner = None;
+        let in_flight = self.members.get_mut(&consumer).and_then(|member| member.in_flight.remove(&id));
+        self.put_back(id, in_flight.as_ref());
         Answer::Done
     }
 
     fn evict(&mut self, consumer: ConsumerId) -> Answer {
         let max_deliver = Settings::read(&self.control().settings).map_or(0, |settings| settings.max_deliver);
-        for (id, spans) in self.members.get(&consumer).into_iter().flat_map(|member| &member.held) {
-            let Some(lane) = self.lanes.get_mut(usize::from(*id)) else { continue };
-            spans.iter().for_each(|(seq, _)| lane.crashes.entry(seq).or_default().add(max_deliver));
+        for (id, spans) in self.members.get(&consumer).into_iter().flat_map(|member| &member.in_flight) {
+            let Some(partition) = self.partitions.get_mut(usize::from(*id)) else { continue };
+            spans.iter().for_each(|(seq, _)| partition.crashes.entry(seq).or_default().add(max_deliver));
         }
         self.leave(consumer)
     }
 
     fn leave(&mut self, consumer: ConsumerId) -> Answer {
         let member = self.members.remove(&consumer).unwrap_or_default();
-        for (id, spans) in &member.held {
+        for (id, spans) in &member.in_flight {
             self.put_back(*id, Some(spans));
         }
-        for lane in self.lanes.iter_mut().filter(|lane| lane.owner == Some(consumer)) {
-            lane.owner = None;
+        for partition in self.partitions.iter_mut().filter(|partition| partition.owner == Some(consumer)) {
+            partition.owner = None;
         }
         Answer::Done
     }
 
-    fn put_back(&mut self, id: LaneId, spans: Option<&Ranges>) {
-        let Some(lane) = self.lanes.get_mut(usize::from(id)) else { return };
-        for (seq, held) in spans.into_iter().flat_map(Ranges::iter) {
-            lane.waiting.insert(seq, Waiting { count: held.count, due: 0 });
+    fn put_back(&mut self, id: PartitionId, spans: Option<&Ranges>) {
+        let Some(partition) = self.partitions.get_mut(usize::from(id)) else { return };
+        for (seq, in_flight) in spans.into_iter().flat_map(Ranges::iter) {
+            partition.waiting.insert(seq, Waiting { count: in_flight.count, due: 0 });
         }
     }
 }
 
 /// Which events of these a member does not hold.
-fn lost(member: &Member, parts: &[Settling]) -> Vec<Place> {
+fn lost(member: &Member, parts: &[Settling]) -> Vec<EventRef> {
     let seqs = |part: &Settling| {
         let back = part.back.iter().map(|(seq, _)| *seq);
         numbers(&part.done).chain(back).chain(numbers(&part.unread)).collect::<Vec<u64>>()
     };
-    let holds = |lane, seq| member.held.get(&lane).is_some_and(|spans| spans.get(seq).is_some());
-    let places = parts.iter().flat_map(|part| seqs(part).into_iter().map(|seq| (part.lane, seq)));
-    places.filter(|(lane, seq)| !holds(*lane, *seq)).collect()
+    let holds =
+        |partition, seq| member.in_flight.get(&partition).is_some_and(|spans| spans.get(seq).is_some());
+    let event_refs = parts.iter().flat_map(|part| seqs(part).into_iter().map(|seq| (part.partition, seq)));
+    event_refs.filter(|(partition, seq)| !holds(*partition, *seq)).collect()
 }
 
 fn numbers(runs: &[Run]) -> impl Iterator<Item = u64> {

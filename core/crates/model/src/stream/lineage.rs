@@ -1,6 +1,6 @@
 //! The history of a stream: which server wrote which part of it.
 //!
-//! The events of one life of a stream are numbered without holes, and each belongs to a *generation*. A new generation
+//! The events of one incarnation of a stream are numbered without holes, and each belongs to a *generation*. A new generation
 //! begins whenever events may have been lost: the server was started again, from data that may be older, or another one
 //! has taken over. So a generation and a number name one event for ever, and everything in front of it. A client that has seen an
 //! event that is not in this history (any more) finds out by [`Lineage::common`] up to where they agree. (The same rule
@@ -8,7 +8,7 @@
 
 use super::record::EventId;
 
-/// The generations of a life of a stream; none if there is no stream.
+/// The generations of an incarnation of a stream; none if there is no stream.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct Lineage {
     /// The first event of each, oldest first.
@@ -32,13 +32,13 @@ impl Lineage {
     }
 
     /// The last event up to `at` that is in this history as well as in the one that `at` is of; its number is 0 if there
-    /// is none. `None` if `at` is of another life of the stream, or of a generation that is too old to be known.
+    /// is none. `None` if `at` is of another incarnation of the stream, or of a generation that is too old to be known.
     #[must_use]
     pub fn common(&self, at: EventId) -> Option<EventId> {
-        let place = self.begins.iter().position(|begins| begins.generation == at.generation)?;
-        let seq = self.begins.get(place + 1).map_or(self.last, |next| next.seq.saturating_sub(1)).min(at.seq);
+        let index = self.begins.iter().position(|begins| begins.generation == at.generation)?;
+        let seq = self.begins.get(index + 1).map_or(self.last, |next| next.seq.saturating_sub(1)).min(at.seq);
         // The number may be of an older generation than the one that was asked for.
-        let of = self.begins[..=place].iter().rev().find(|begins| begins.seq <= seq);
+        let of = self.begins[..=index].iter().rev().find(|begins| begins.seq <= seq);
         Some(EventId { generation: of.map_or(at.generation, |begins| begins.generation), seq })
     }
 
@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn another_life_has_nothing_in_common() {
+    fn another_incarnation_has_nothing_in_common() {
         assert_eq!(Lineage::new(vec![id(20, 1)], 5).common(id(10, 5)), None);
         assert_eq!(Lineage::default().common(id(10, 5)), None);
     }

@@ -151,7 +151,7 @@ pub enum Fate {
 pub enum Verdict {
     /// It is done: what became of each event.
     Done {
-        /// The life of the stream.
+        /// The incarnation of the stream.
         generation: u64,
         /// In the order of the request.
         fates: Vec<Fate>,

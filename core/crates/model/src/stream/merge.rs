@@ -7,18 +7,18 @@
 use std::collections::BTreeMap;
 
 /// Where an event belongs: its time, its stream, and how many came before it. (Its number would not do: those of a
-/// stream's next life begin again, perhaps in the same millisecond.)
-type Place = (u64, usize, u64);
+/// stream's next incarnation begin again, perhaps in the same millisecond.)
+type SortKey = (u64, usize, u64);
 
 /// Events on their way into one order.
 #[derive(Debug)]
 pub struct Merge<T> {
     window: u64,
-    waiting: BTreeMap<Place, (u64, T)>,
+    waiting: BTreeMap<SortKey, (u64, T)>,
     /// Up to which time each stream has shown all its events.
     seen: Vec<u64>,
     /// How many events of each stream wait.
-    held: Vec<usize>,
+    buffered: Vec<usize>,
     /// How many events came so far.
     came: u64,
     /// The time of the last event that was given.
@@ -40,8 +40,8 @@ impl<T> Merge<T> {
     /// Merges so many streams; an event waits at most `window` milliseconds for those of other streams.
     #[must_use]
     pub fn new(streams: usize, window: u64) -> Self {
-        let (seen, held) = (vec![0; streams], vec![0; streams]);
-        Self { window, waiting: BTreeMap::new(), seen, held, came: 0, given: 0 }
+        let (seen, buffered) = (vec![0; streams], vec![0; streams]);
+        Self { window, waiting: BTreeMap::new(), seen, buffered, came: 0, given: 0 }
     }
 
     /// How many events wait.
@@ -58,17 +58,19 @@ impl<T> Merge<T> {
 
     /// How many events of a stream wait.
     #[must_use]
-    pub fn held(&self, stream: usize) -> usize {
-        self.held.get(stream).copied().unwrap_or(0)
+    pub fn buffered(&self, stream: usize) -> usize {
+        self.buffered.get(stream).copied().unwrap_or(0)
     }
 
     /// The next event of a stream, which was appended at `at`; 0 for a gap or a deletion, which belongs behind what came
     /// before it.
     pub fn push(&mut self, stream: usize, at: u64, now: u64, event: T) {
-        let (Some(seen), Some(held)) = (self.seen.get_mut(stream), self.held.get_mut(stream)) else { return };
+        let (Some(seen), Some(buffered)) = (self.seen.get_mut(stream), self.buffered.get_mut(stream)) else {
+            return;
+        };
         // A server's clock may go back; the order within the stream holds all the same.
         *seen = at.max(*seen);
-        *held += 1;
+        *buffered += 1;
         self.came += 1;
         self.waiting.insert((*seen, stream, self.came), (now, event));
     }
@@ -99,7 +101,7 @@ impl<T> Merge<T> {
         let ((at, stream, _), (_, event)) = self.waiting.pop_first()?;
         let late = at < self.given;
         self.given = self.given.max(at);
-        self.held[stream] -= 1;
+        self.buffered[stream] -= 1;
         Some(Merged { stream, late, event })
     }
 
@@ -145,11 +147,11 @@ mod tests {
         let mut merge = Merge::new(2, 50);
         merge.push(0, 10, 100, 7);
         merge.push(0, 0, 100, 0);
-        merge.push(0, 10, 100, 1); // of the next life, in the same millisecond
-        assert_eq!((merge.held(0), merge.held(1)), (3, 0));
+        merge.push(0, 10, 100, 1); // of the next incarnation, in the same millisecond
+        assert_eq!((merge.buffered(0), merge.buffered(1)), (3, 0));
         merge.push(1, 11, 100, 9);
         assert_eq!(drain(&mut merge, 100), [(0, 7, false), (0, 0, false), (0, 1, false)]);
-        assert_eq!((merge.held(0), merge.held(1)), (0, 1));
+        assert_eq!((merge.buffered(0), merge.buffered(1)), (0, 1));
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 /// What is known of each number of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
-pub struct Held {
+pub struct InFlight {
     /// How often it has been delivered, this time included.
     pub count: u32,
     /// Since when it is held, milliseconds of the engine's clock.
@@ -15,7 +15,7 @@ pub struct Held {
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct Ranges {
     /// The first number of a run to the last, and what holds for all of them.
-    runs: BTreeMap<u64, (u64, Held)>,
+    runs: BTreeMap<u64, (u64, InFlight)>,
 }
 
 impl Ranges {
@@ -38,54 +38,54 @@ impl Ranges {
     }
 
     /// The runs in order: first, last, and what holds for them.
-    pub fn runs(&self) -> impl Iterator<Item = (u64, u64, Held)> {
-        self.runs.iter().map(|(first, (last, held))| (*first, *last, *held))
+    pub fn runs(&self) -> impl Iterator<Item = (u64, u64, InFlight)> {
+        self.runs.iter().map(|(first, (last, in_flight))| (*first, *last, *in_flight))
     }
 
     /// The numbers in order, each with what is known of it.
-    pub fn iter(&self) -> impl Iterator<Item = (u64, Held)> {
-        self.runs().flat_map(|(first, last, held)| (first..=last).map(move |seq| (seq, held)))
+    pub fn iter(&self) -> impl Iterator<Item = (u64, InFlight)> {
+        self.runs().flat_map(|(first, last, in_flight)| (first..=last).map(move |seq| (seq, in_flight)))
     }
 
     /// What is known of `seq`, if it is in the set.
     #[must_use]
-    pub fn get(&self, seq: u64) -> Option<Held> {
-        let (_, (last, held)) = self.runs.range(..=seq).next_back()?;
-        (seq <= *last).then_some(*held)
+    pub fn get(&self, seq: u64) -> Option<InFlight> {
+        let (_, (last, in_flight)) = self.runs.range(..=seq).next_back()?;
+        (seq <= *last).then_some(*in_flight)
     }
 
     /// Adds the numbers from `first` to `last`, none of which may be in the set.
-    pub fn insert(&mut self, first: u64, last: u64, held: Held) {
+    pub fn insert(&mut self, first: u64, last: u64, in_flight: InFlight) {
         let (mut first, mut last) = (first, last);
         if let Some((before, (end, same))) = self.runs.range(..first).next_back()
             && *end + 1 == first
-            && *same == held
+            && *same == in_flight
         {
             first = *before;
         }
         if let Some((end, same)) = self.runs.get(&(last + 1))
-            && *same == held
+            && *same == in_flight
         {
             let end = *end;
             self.runs.remove(&(last + 1));
             last = end;
         }
-        self.runs.insert(first, (last, held));
+        self.runs.insert(first, (last, in_flight));
     }
 
     /// Takes `seq` out; what was known of it, if it was in the set.
-    pub fn remove(&mut self, seq: u64) -> Option<Held> {
-        let (&first, &(last, held)) =
+    pub fn remove(&mut self, seq: u64) -> Option<InFlight> {
+        let (&first, &(last, in_flight)) =
             self.runs.range(..=seq).next_back().filter(|(_, (last, _))| seq <= *last)?;
         if first == seq {
             self.runs.remove(&first);
         } else {
-            self.runs.insert(first, (seq - 1, held));
+            self.runs.insert(first, (seq - 1, in_flight));
         }
         if seq < last {
-            self.runs.insert(seq + 1, (last, held));
+            self.runs.insert(seq + 1, (last, in_flight));
         }
-        Some(held)
+        Some(in_flight)
     }
 
     /// Takes out all numbers below `seq`; how many there were.
@@ -94,8 +94,8 @@ impl Ranges {
         let mut gone = std::mem::replace(self, Self { runs: rest });
         let count = gone.len();
         match gone.runs.pop_last() {
-            Some((_, (last, held))) if last >= seq => {
-                self.insert(seq, last, held);
+            Some((_, (last, in_flight))) if last >= seq => {
+                self.insert(seq, last, in_flight);
                 count - (last - seq + 1)
             }
             _ => count,
@@ -109,7 +109,7 @@ mod tests {
 
     use super::*;
 
-    const ONCE: Held = Held { count: 1, since: 5 };
+    const ONCE: InFlight = InFlight { count: 1, since: 5 };
 
     #[test]
     fn neighbours_that_are_alike_are_one_run() {
@@ -118,7 +118,7 @@ mod tests {
         spans.insert(7, 9, ONCE);
         spans.insert(4, 6, ONCE);
         assert_eq!(spans.runs().collect::<Vec<_>>(), [(1, 9, ONCE)]);
-        let twice = Held { count: 2, ..ONCE };
+        let twice = InFlight { count: 2, ..ONCE };
         spans.insert(10, 10, twice);
         assert_eq!(spans.runs().count(), 2);
         assert_eq!((spans.len(), spans.first(), spans.get(10)), (10, Some(1), Some(twice)));
@@ -131,9 +131,9 @@ mod tests {
             for (step, seq, count) in steps {
                 match step {
                     0 if !plain.contains_key(&seq) => {
-                        let held = Held { count, since: 0 };
-                        spans.insert(seq, seq, held);
-                        plain.insert(seq, held);
+                        let in_flight = InFlight { count, since: 0 };
+                        spans.insert(seq, seq, in_flight);
+                        plain.insert(seq, in_flight);
                     }
                     1 => prop_assert_eq!(spans.remove(seq), plain.remove(&seq)),
                     2 => {
@@ -143,7 +143,7 @@ mod tests {
                     }
                     _ => {}
                 }
-                prop_assert_eq!(spans.iter().collect::<Vec<_>>(), plain.iter().map(|(seq, held)| (*seq, *held)).collect::<Vec<_>>());
+                prop_assert_eq!(spans.iter().collect::<Vec<_>>(), plain.iter().map(|(seq, in_flight)| (*seq, *in_flight)).collect::<Vec<_>>());
                 prop_assert_eq!(spans.len(), plain.len() as u64);
                 for (left, right) in spans.runs().zip(spans.runs().skip(1)) {
                     prop_assert!(left.1 + 1 < right.0 || left.2 != right.2, "two runs are one");

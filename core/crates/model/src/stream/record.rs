@@ -109,7 +109,7 @@ impl Draft<'_> {
         out.extend_from_slice(&id.seq.to_be_bytes());
         out.push(u8::try_from(topic.len()).unwrap_or(u8::MAX));
         out.extend_from_slice(&short(key.len()));
-        out.extend_from_slice(&place(in_headers).to_be_bytes());
+        out.extend_from_slice(&offset(in_headers).to_be_bytes());
         out.extend_from_slice(topic.as_bytes());
         out.extend_from_slice(key.as_bytes());
         for (name, value) in *headers {
@@ -119,7 +119,7 @@ impl Draft<'_> {
             out.extend_from_slice(value);
         }
         out.extend_from_slice(payload);
-        [key_at, headers_at, headers_at + in_headers].map(place)
+        [key_at, headers_at, headers_at + in_headers].map(offset)
     }
 }
 
@@ -146,13 +146,13 @@ impl Record {
             return drafts.map(Self::pack).collect();
         }
         let mut out = Vec::with_capacity(size);
-        let places: Vec<_> = drafts.map(|draft| (draft.write(&mut out), out.len())).collect();
+        let offsets: Vec<_> = drafts.map(|draft| (draft.write(&mut out), out.len())).collect();
         let (bytes, mut begin) = (Bytes::from(out), 0);
         let record = |([key, headers, payload], end): ([u32; 3], usize)| {
             let bytes = bytes.slice(std::mem::replace(&mut begin, end)..end);
             Self { bytes, key, headers, payload }
         };
-        places.into_iter().map(record).collect()
+        offsets.into_iter().map(record).collect()
     }
 
     /// What stands in the place of an event that was removed: it has no topic.
@@ -253,8 +253,8 @@ impl Record {
     }
 }
 
-/// A place inside a record, whose parts are limited to far less.
-fn place(at: usize) -> u32 {
+/// An offset inside a record, whose parts are limited to far less.
+fn offset(at: usize) -> u32 {
     u32::try_from(at).unwrap_or(u32::MAX)
 }
 
@@ -268,7 +268,7 @@ fn header(rest: &[u8]) -> Option<(&[u8], &[u8], &[u8])> {
 /// Events that an engine appended in one step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Batch {
-    /// The life of the stream that they belong to.
+    /// The incarnation of the stream that they belong to.
     pub generation: u64,
     /// The number of the first.
     pub first: u64,

@@ -1,6 +1,6 @@
 //! The rotation of the consumers in a group without order. It keeps them from all asking for each new event.
 //!
-//! Event `n` is first for the consumer at place `n` modulo their number. The others wait, and stop waiting when they learn that it is
+//! Event `n` is first for the consumer at index `n` modulo their number. The others wait, and stop waiting when they learn that it is
 //! [`Taken`]. So a backlog makes nobody wait, and a consumer that is busy or dead delays an event only briefly. No guarantee rests on this.
 
 use std::time::Duration;
@@ -14,11 +14,11 @@ const MAX_STEP: Duration = Duration::from_millis(40);
 /// After this many steps, all consumers ask.
 const MAX_STEPS: u64 = 3;
 
-/// A consumer's place in the rotation.
+/// A consumer's index in the rotation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rotation {
-    /// Its place among the members, by their ids.
-    pub place: u64,
+    /// Its index among the members, by their ids.
+    pub index: u64,
     /// Their number.
     pub members: u64,
     /// The time that its requests for events take.
@@ -29,7 +29,7 @@ impl Rotation {
     /// The time for which it leaves the events behind `cursor` to others, up to `last`.
     #[must_use]
     pub fn delay(&self, cursor: u64, last: u64) -> Duration {
-        let since_own = (last % self.members + self.members - self.place) % self.members;
+        let since_own = (last % self.members + self.members - self.index) % self.members;
         if last <= cursor || since_own < last - cursor {
             return Duration::ZERO;
         }
@@ -71,8 +71,8 @@ mod tests {
     use super::*;
 
     fn delays_ms(cursor: u64, last: u64) -> Vec<u128> {
-        let rotation = |place| Rotation { place, members: 6, request_time: Duration::from_millis(1) };
-        (0..6).map(|place| rotation(place).delay(cursor, last).as_millis()).collect()
+        let rotation = |index| Rotation { index, members: 6, request_time: Duration::from_millis(1) };
+        (0..6).map(|index| rotation(index).delay(cursor, last).as_millis()).collect()
     }
 
     #[test]

@@ -5,8 +5,8 @@ use super::topic::Topics;
 use crate::error::quoted;
 use crate::hash;
 
-/// The number of a lane.
-pub type LaneId = u16;
+/// The number of a partition.
+pub type PartitionId = u16;
 
 /// How many replaced values a group remembers.
 const FORMER: usize = 64;
@@ -20,23 +20,24 @@ pub enum Order {
     None,
     /// The events of one key come in order: the next one only when the one before it is acknowledged or given
     /// up. Keys are divided into this many partitions, and each partition has one consumer at a time.
-    ByKey(LaneId),
+    ByKey(PartitionId),
     /// All events come in order, to one consumer at a time.
     Total,
 }
 
 impl Order {
     /// The default number of partitions.
-    pub const PARTITIONS: LaneId = 64;
+    pub const PARTITIONS: PartitionId = 64;
 
-    /// The lane that events of a key belong to.
+    /// The partition that events of a key belong to.
     #[doc(hidden)]
     #[must_use]
-    pub fn lane_of(self, key: &str) -> LaneId {
+    pub fn partition_of(self, key: &str) -> PartitionId {
         match self {
             Self::None | Self::Total => 0,
             Self::ByKey(partitions) => {
-                LaneId::try_from(hash::stable(key.as_bytes()) % u64::from(partitions.max(1))).unwrap_or(0)
+                PartitionId::try_from(hash::stable(key.as_bytes()) % u64::from(partitions.max(1)))
+                    .unwrap_or(0)
             }
         }
     }
@@ -91,9 +92,9 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// How many lanes with an owner each the group has; `None` for one that all take from.
+    /// How many partitions with an owner each the group has; `None` for one that all take from.
     #[must_use]
-    pub const fn lanes(&self) -> Option<LaneId> {
+    pub const fn partitions(&self) -> Option<PartitionId> {
         match self.order {
             Order::None => None,
             Order::ByKey(partitions) => Some(partitions),

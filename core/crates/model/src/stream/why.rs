@@ -15,7 +15,7 @@ use crate::why::{WaitCause, Why, rounded};
 const TROUBLES: [WaitCause; 4] =
     [WaitCause::WorkerLost, WaitCause::WorkerStuck, WaitCause::Hung, WaitCause::Backoff];
 
-/// The place of a cause in the order of [`Facts::causes`].
+/// The place of a cause in the order of [`GroupSnapshot::causes`].
 #[must_use]
 pub fn urgency(cause: WaitCause) -> usize {
     let stops = [WaitCause::Paused, WaitCause::NoWorker];
@@ -25,7 +25,7 @@ pub fn urgency(cause: WaitCause) -> usize {
 
 /// A group and its stream at one moment.
 #[derive(Clone, Copy, Debug)]
-pub struct Facts<'a> {
+pub struct GroupSnapshot<'a> {
     /// The group.
     pub group: &'a Group,
     /// Its settings.
@@ -40,7 +40,7 @@ pub struct Facts<'a> {
     pub now: u64,
 }
 
-impl Facts<'_> {
+impl GroupSnapshot<'_> {
     /// Why the group has not settled all events: the first of its [causes](Self::causes).
     #[must_use]
     pub fn of_group(&self) -> Why {
@@ -91,8 +91,9 @@ impl Facts<'_> {
             return nothing("the group does not read the topic of the event");
         }
         let pending = self.group.pending_events().find(|pending| pending.seq == seq);
-        let lane = self.group.lanes().get(usize::from(self.settings.order.lane_of(record.key())));
-        let cursor = lane.map_or(0, |lane| lane.cursor);
+        let partition =
+            self.group.partitions().get(usize::from(self.settings.order.partition_of(record.key())));
+        let cursor = partition.map_or(0, |partition| partition.cursor);
         if pending.is_none() && seq <= cursor {
             return nothing("the group is past the event: it was acknowledged, given up or skipped");
         }
@@ -143,7 +144,7 @@ impl Facts<'_> {
         let activity = self.activity(consumer);
         let is_oldest = activity.is_some_and(|activity| activity.oldest == pending.seq);
         match activity {
-            _ if !self.lives(consumer) => WaitCause::WorkerLost,
+            _ if !self.is_alive(consumer) => WaitCause::WorkerLost,
             Some(activity) if activity.blocked_since > 0 => WaitCause::WorkerStuck,
             Some(activity) if is_oldest && is_hung(self.silence(activity), self.longest()) => WaitCause::Hung,
             _ if fails => WaitCause::Backoff,
@@ -178,7 +179,7 @@ impl Facts<'_> {
         let id = self.lineage.name(EventId { seq, ..self.last });
         let cause = self.cause_of(&pending);
         let (state, remedy) = match holder {
-            Some((consumer, since)) => self.of_held(cause, seq, consumer, since),
+            Some((consumer, since)) => self.of_in_flight(cause, seq, consumer, since),
             None if due > self.now => {
                 (format!("is delivered again in {}", rounded(due - self.now)), String::new())
             }
@@ -199,7 +200,7 @@ impl Facts<'_> {
     }
 
     /// The state of an event that a consumer holds, and the remedy.
-    fn of_held(&self, cause: WaitCause, seq: u64, consumer: ConsumerId, since: u64) -> (String, String) {
+    fn of_in_flight(&self, cause: WaitCause, seq: u64, consumer: ConsumerId, since: u64) -> (String, String) {
         let name = self.name(consumer);
         let activity = self.activity(consumer);
         let silence = activity.filter(|activity| activity.oldest == seq).map_or(0, |it| self.silence(it));
@@ -244,7 +245,7 @@ impl Facts<'_> {
     }
 
     fn activity(&self, consumer: ConsumerId) -> Option<&Activity> {
-        self.group.members().get(&consumer)?.activity.as_ref().filter(|_| self.lives(consumer))
+        self.group.members().get(&consumer)?.activity.as_ref().filter(|_| self.is_alive(consumer))
     }
 
     fn activities(&self) -> impl Iterator<Item = &Activity> {
@@ -269,12 +270,12 @@ impl Facts<'_> {
         format!("the consumer {consumer:x}{}", place.unwrap_or_default())
     }
 
-    fn lives(&self, consumer: ConsumerId) -> bool {
-        self.group.members().get(&consumer).is_some_and(|member| member.lives(self.now))
+    fn is_alive(&self, consumer: ConsumerId) -> bool {
+        self.group.members().get(&consumer).is_some_and(|member| member.is_alive(self.now))
     }
 
     fn consumers(&self) -> usize {
-        self.group.members().keys().filter(|consumer| self.lives(**consumer)).count()
+        self.group.members().keys().filter(|consumer| self.is_alive(**consumer)).count()
     }
 }
 

@@ -9,7 +9,8 @@ const NOW: u64 = 100_000;
 fn causes(group: &Group, last: u64, now: u64) -> Vec<Why> {
     let settings = &Settings::default();
     let lineage = &Lineage::default();
-    Facts { group, settings, lineage, first: 1, last: EventId { generation: 7, seq: last }, now }.causes()
+    GroupSnapshot { group, settings, lineage, first: 1, last: EventId { generation: 7, seq: last }, now }
+        .causes()
 }
 
 fn take(group: &mut Group, last: u64) {
@@ -27,7 +28,7 @@ fn causes_with(activity: Activity) -> Vec<Why> {
 }
 
 #[test]
-fn the_cause_follows_the_life_of_an_event() {
+fn the_cause_follows_the_incarnation_of_an_event() {
     let cause = |group: &Group, now| causes(group, 1, now).first().map(|why| why.cause);
     let mut group = Group::new(0, None);
     assert_eq!(cause(&group, 0), Some(WaitCause::NoWorker));
@@ -40,7 +41,7 @@ fn the_cause_follows_the_life_of_an_event() {
         [WaitCause::Running, WaitCause::WorkerLost, WaitCause::NoWorker].map(Some)
     );
     let parts = vec![Settling { back: vec![(1, 50)], ..Settling::default() }];
-    group.apply(1, &Request::Settle { parts, whole: false }, 0);
+    group.apply(1, &Request::Settle { parts, is_atomic: false }, 0);
     assert_eq!([49, 50].map(|now| cause(&group, now)), [WaitCause::Backoff, WaitCause::Busy].map(Some));
     assert!(group.edit(&Edit::Skip(1), 1, 1));
     assert_eq!(cause(&group, 0), None);
@@ -74,7 +75,7 @@ fn the_error_of_an_outage_is_named_also_without_consumers() {
     let errors = (1..=300).map(|seq| (seq, if seq == 1 { "odd" } else { "the bank is down" }.to_owned()));
     let back = (1..=300).map(|seq| (seq, 0)).collect();
     let parts = vec![Settling { back, errors: errors.collect(), ..Settling::default() }];
-    group.apply(1, &Request::Settle { parts, whole: false }, 0);
+    group.apply(1, &Request::Settle { parts, is_atomic: false }, 0);
     for now in [0, NOW] {
         let why = causes(&group, 300, now).pop().unwrap();
         assert_eq!((why.cause, why.count), (WaitCause::Backoff, Some(300)));

@@ -14,13 +14,13 @@ pub const MAX_ANSWER_WAIT: Duration = Duration::from_micros(250);
 /// The same for a thread that has nothing else to do.
 pub const MAX_BLOCKING_ANSWER_WAIT: Duration = Duration::from_millis(2);
 
-/// The first calls of a loop do not keep their thread, and nor does one in [`TURN`] later. Other callers show up then.
-const FIRST: u32 = 16;
-const TURN: u32 = 64;
+/// The first calls of a loop do not keep their thread, and nor does one in [`YIELD_INTERVAL`] later. Other callers show up then.
+const WARM_UP_CALLS: u32 = 16;
+const YIELD_INTERVAL: u32 = 64;
 
-/// After this many answers in a row that came too late, only one call in [`SELDOM`] keeps its thread.
-const MISSES: u32 = 8;
-const SELDOM: u32 = 64;
+/// After this many answers in a row that came too late, only one call in [`RETRY_INTERVAL`] keeps its thread.
+const MAX_MISSES: u32 = 8;
+const RETRY_INTERVAL: u32 = 64;
 
 /// The recent calls of a client that had no other call beside them.
 #[derive(Debug)]
@@ -52,7 +52,7 @@ impl LoneCalls {
             return false;
         }
         let before = self.alone.fetch_add(1, Ordering::Relaxed);
-        close && before > FIRST && !before.is_multiple_of(TURN) && self.pays_off()
+        close && before > WARM_UP_CALLS && !before.is_multiple_of(YIELD_INTERVAL) && self.pays_off()
     }
 
     /// Learns whether an answer came in the time that a call kept its thread.
@@ -66,7 +66,7 @@ impl LoneCalls {
 
     fn pays_off(&self) -> bool {
         let misses = self.misses.load(Ordering::Relaxed);
-        let pays_off = misses <= MISSES || misses.is_multiple_of(SELDOM);
+        let pays_off = misses <= MAX_MISSES || misses.is_multiple_of(RETRY_INTERVAL);
         if !pays_off {
             self.kept(false);
         }

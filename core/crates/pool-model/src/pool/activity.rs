@@ -32,7 +32,7 @@ structs! {
     }
 
     /// Where a worker ran that has died.
-    pub struct Place {
+    pub struct Location {
         /// The name of its machine or pod.
         pub host: SmolStr,
         /// The id of its process.

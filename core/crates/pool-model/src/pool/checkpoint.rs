@@ -133,7 +133,7 @@ structs! {
         /// The size of their values.
         pub bytes: u64,
         /// How many outcomes have come from outside of its handler: signals, and ends of children.
-        pub news: u64,
+        pub updates: u64,
         /// Whether they stay when the task is done or cancelled.
         pub keeps: bool,
     }
@@ -150,8 +150,8 @@ structs! {
 
     /// How a task begins again.
     pub struct Restart {
-        /// The [`Summary::news`] at which `signals` were read. If there is more, the handler runs once more instead.
-        pub news: u64,
+        /// The [`Summary::updates`] at which `signals` were read. If there is more, the handler runs once more instead.
+        pub updates: u64,
         /// The new body.
         pub body: Bytes,
         /// The names and values of the signals that it takes along.
@@ -162,8 +162,8 @@ structs! {
     pub struct Seen {
         /// See [`Summary::count`]. If the engine has fewer, it has lost writes.
         pub count: u32,
-        /// See [`Summary::news`].
-        pub news: u64,
+        /// See [`Summary::updates`].
+        pub updates: u64,
     }
 }
 

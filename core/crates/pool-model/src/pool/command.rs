@@ -169,7 +169,7 @@ impl Command {
 
     /// Whether a server that is full refuses it. All else must go on, because tasks that end make room.
     #[must_use]
-    pub const fn needs_room(&self) -> bool {
+    pub const fn needs_storage(&self) -> bool {
         matches!(
             self,
             Self::Add(_)
@@ -199,7 +199,7 @@ pub enum Ending {
     GiveUp,
     /// The task stays open until [`End::at`].
     Open,
-    /// The task is suspended until news or [`End::at`]. The value is what the run has [seen](super::checkpoint::Seen).
+    /// The task is suspended until updates or [`End::at`]. The value is what the run has [seen](super::checkpoint::Seen).
     Wait,
     /// The task starts afresh. The value is a [`Restart`](super::checkpoint::Restart).
     Again,
@@ -305,8 +305,8 @@ structs! {
         /// Whether a reply was lost. Then the claims after `seen` are returned again, and no new ones.
         pub recovers: bool,
         /// How many tasks the worker can start now.
-        pub room: u32,
-        /// Its room for suspects.
+        pub capacity: u32,
+        /// Its capacity for suspects.
         pub suspects: u8,
         /// Whether it can start residents.
         pub residents: bool,
@@ -354,7 +354,7 @@ structs! {
         pub more: bool,
         /// The tasks that it has to run.
         pub claimed: Vec<Claimed>,
-        /// Tasks of its own that were cancelled, or have messages or [news](super::task::news_of).
+        /// Tasks of its own that were cancelled, or have messages or [updates](super::task::updates_of).
         pub signals: Vec<TaskId>,
         /// Open tasks that nobody has completed in time: it has to fail them.
         pub overdue: Vec<TaskId>,
@@ -370,8 +370,8 @@ structs! {
         pub worker: WorkerId,
         /// See [`Sync::number`].
         pub number: u64,
-        /// See [`Sync::room`].
-        pub room: u32,
+        /// See [`Sync::capacity`].
+        pub capacity: u32,
         /// The reply.
         pub synced: Synced,
     }
@@ -530,8 +530,8 @@ structs! {
         pub beat: u64,
         /// Whether its tasks count a crash.
         pub crashed: bool,
-        /// Then its encoded [`Place`](super::activity::Place), if that is known.
-        pub place: Bytes,
+        /// Then its encoded [`Location`](super::activity::Location), if that is known.
+        pub location: Bytes,
     }
 
     /// See [`Command::Report`].

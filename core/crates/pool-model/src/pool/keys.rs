@@ -92,7 +92,7 @@ pub const RESIDENTS: &[u8] = b"R";
 pub const SCHEDULES: &[u8] = b"S";
 /// The prefix of all timers in the index.
 pub const TIMERS: &[u8] = b"z";
-/// The prefix of the ready queues of single workers: their lanes have nine bytes.
+/// The prefix of the ready queues of single workers: their queue prefixes have nine bytes.
 pub const ROUTED: &[u8] = b"r\0\x09w";
 /// The name of the limit of the whole pool.
 pub const POOL: &[u8] = b"p";
@@ -219,10 +219,10 @@ pub fn priority(spec: &Spec) -> Key {
     PRIORITIES.to_vec().then([spec.priority]).then(&*spec.kind)
 }
 
-/// The record of a dead worker's [`Place`](super::activity::Place), until its claims have returned.
+/// The record of a dead worker's [`Location`](super::activity::Location), until its claims have returned.
 #[must_use]
-pub fn place(worker: WorkerId) -> Key {
-    key(letter::PLACE).number(worker)
+pub fn location(worker: WorkerId) -> Key {
+    key(letter::LOCATION).number(worker)
 }
 
 /// The record with the [`Retention`](super::retention::Retention) of a kind in a group.
@@ -359,8 +359,8 @@ pub mod part {
     pub const FAILURES: &[u8] = b"f";
     /// The last progress.
     pub const PROGRESS: &[u8] = b"g";
-    /// With a [slot](crate::pool::inspect::attempts::place_part): the start at which a worker died, and its place.
-    pub const PLACE: &[u8] = b"h";
+    /// With a [slot](crate::pool::inspect::attempts::location_part): the start at which a worker died, and its place.
+    pub const LOCATION: &[u8] = b"h";
     /// The [log](crate::pool::inspect::log).
     pub const LOG: &[u8] = b"l";
     /// The [`DeadLetter`](crate::pool::produce::origin::DeadLetter) for which the task was added.
@@ -377,8 +377,8 @@ pub mod part {
     pub const STEP: &[u8] = b"ts";
     /// With the position of its first event, and a fence: a page of [events](crate::pool::durable::replay::events). It sorts behind the checkpoints.
     pub const EVENTS: &[u8] = b"tt";
-    /// With a count of [news](crate::pool::checkpoint::Summary::news): the name of the checkpoint that has raised it to that.
-    pub const NEWS: &[u8] = b"tn";
+    /// With a count of [updates](crate::pool::checkpoint::Summary::updates): the name of the checkpoint that has raised it to that.
+    pub const UPDATES: &[u8] = b"tn";
     /// With a position: the result of a predecessor.
     pub const INPUT: &[u8] = b"ti";
     /// With a position: the key of the [shared result](super::shared_result) of a predecessor.
@@ -457,17 +457,17 @@ pub fn timer(at: u64, timer: Timer, subject: impl AsRef<[u8]>) -> Key {
     TIMERS.to_vec().number(at).then([timer as u8]).then(subject)
 }
 
-/// The lane of the tasks that any worker of a group may claim.
+/// The queue prefix of the tasks that any worker of a group may claim.
 #[must_use]
-pub fn group_lane(group: &str) -> Key {
+pub fn group_queues(group: &str) -> Key {
     let length = group.len() as u16 + 1;
-    Key::with_capacity(64).then(length.to_be_bytes()).then([letter::GROUP_LANE]).then(group)
+    Key::with_capacity(64).then(length.to_be_bytes()).then([letter::GROUP_QUEUES]).then(group)
 }
 
-/// The lane of the tasks that only one worker may claim. Worker 0 has those whose kind no worker runs.
+/// The queue prefix of the tasks that only one worker may claim. Worker 0 has those whose kind no worker runs.
 #[must_use]
-pub fn worker_lane(worker: WorkerId) -> Key {
-    Key::new().name(key(letter::WORKER_LANE).number(worker))
+pub fn worker_queues(worker: WorkerId) -> Key {
+    Key::new().name(key(letter::WORKER_QUEUES).number(worker))
 }
 
 /// The mode of a class of residents. For tasks it is their [suspicion](Task::suspicion).
@@ -481,11 +481,11 @@ pub const PLAIN: u8 = 0;
 /// The tasks that are alike to a worker that claims: it can take all of them, or none.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Class {
-    /// Its lane, mode, kind and version, as a part of keys.
+    /// Its queue prefix, mode, kind and version, as a part of keys.
     pub key: Key,
-    /// The worker whose lane it is in; none for that of a group.
+    /// The worker whose queue prefix it is in; none for that of a group.
     pub worker: Option<WorkerId>,
-    /// The group whose lane it is in.
+    /// The group whose queue prefix it is in.
     pub group: SmolStr,
     /// [`RESIDENT`], [`MERGED`], or the suspicion of its tasks.
     pub mode: u8,
@@ -500,19 +500,19 @@ impl Class {
     #[must_use]
     pub fn key_of(task: &Task) -> Key {
         let Task { head, spec, .. } = task;
-        let lane = match spec.routing {
-            Routing::Shared | Routing::Ordered if head.worker == 0 => group_lane(&head.group),
-            _ => worker_lane(head.worker),
+        let queue_prefix = match spec.routing {
+            Routing::Shared | Routing::Ordered if head.worker == 0 => group_queues(&head.group),
+            _ => worker_queues(head.worker),
         };
         let mode = if task.is_resident() { RESIDENT } else { task.suspicion().share };
-        lane.then([mode]).name(&*spec.kind).then(spec.version.to_be_bytes())
+        queue_prefix.then([mode]).name(&*spec.kind).then(spec.version.to_be_bytes())
     }
 
-    /// The merged class with this number, in the lane of a worker or else of a group.
+    /// The merged class with this number, in the queue prefix of a worker or else of a group.
     #[must_use]
     pub fn merged(worker: Option<WorkerId>, group: &str, number: u32) -> Self {
-        let lane = worker.map_or_else(|| group_lane(group), worker_lane);
-        let key = lane.then([MERGED]).name("").then(number.to_be_bytes());
+        let queue_prefix = worker.map_or_else(|| group_queues(group), worker_queues);
+        let key = queue_prefix.then([MERGED]).name("").then(number.to_be_bytes());
         Self { key, worker, group: group.into(), mode: MERGED, kind: SmolStr::default(), version: number }
     }
 
@@ -522,26 +522,27 @@ impl Class {
         self.mode == MERGED
     }
 
-    /// How much of a worker's room for suspects each of its tasks takes.
+    /// How much of a worker's capacity for suspects each of its tasks takes.
     #[must_use]
     pub const fn suspicion(&self) -> u8 {
         if self.is_merged() { 0 } else { self.mode }
     }
 
-    /// Its lane.
+    /// Its queue prefix.
     #[must_use]
-    pub fn lane(&self) -> Key {
-        self.worker.map_or_else(|| group_lane(&self.group), worker_lane)
+    pub fn queue_prefix(&self) -> Key {
+        self.worker.map_or_else(|| group_queues(&self.group), worker_queues)
     }
 
     /// The class at the front of these bytes.
     #[must_use]
     pub fn parse(bytes: &[u8]) -> Option<Self> {
         let mut rest = bytes;
-        let (lane, mode, kind) = (take_name(&mut rest)?, rest.try_get_u8().ok()?, take_name(&mut rest)?);
+        let (queue_prefix, mode, kind) =
+            (take_name(&mut rest)?, rest.try_get_u8().ok()?, take_name(&mut rest)?);
         let version = rest.try_get_u32().ok()?;
-        let (worker, group) = match lane.split_first()? {
-            (&letter::WORKER_LANE, worker) => (Some(split(b"", worker).0), SmolStr::default()),
+        let (worker, group) = match queue_prefix.split_first()? {
+            (&letter::WORKER_QUEUES, worker) => (Some(split(b"", worker).0), SmolStr::default()),
             (_, group) => (None, text(group)),
         };
         let key = bytes[..bytes.len() - rest.len()].to_vec();
@@ -562,7 +563,7 @@ pub fn queue(class: &[u8], tenant: &str) -> Key {
     key(State::Ready as u8).then(class).name(tenant)
 }
 
-/// The prefix of the tenants that take turns in a class, or in all classes of a lane.
+/// The prefix of the tenants that take turns in a class, or in all classes of a queue prefix.
 #[must_use]
 pub fn turns(class: &[u8]) -> Key {
     key(letter::TURNS).then(class)

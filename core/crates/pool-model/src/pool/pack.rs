@@ -135,14 +135,14 @@ impl Pack for u64 {
 
     fn unpack(from: &mut &[u8]) -> Option<Self> {
         let mut number = 0;
-        for place in 0..10 {
+        for index in 0..10 {
             let (byte, rest) = from.split_first()?;
             *from = rest;
             let part = Self::from(byte & 0x7f);
-            if place == 9 && part > 1 {
+            if index == 9 && part > 1 {
                 return None;
             }
-            number |= part << (7 * place);
+            number |= part << (7 * index);
             if byte & 0x80 == 0 {
                 return Some(number);
             }

@@ -1,15 +1,15 @@
 //! The rules of a pool with parts: several ordinary pools behind one name.
 //!
-//! This file says which part has a task. [`grant`] and [`balance`] divide a limit among the parts, and [`rota`] divides a worker.
+//! This file says which part has a task. [`grant`] and [`balance`] divide a limit among the parts, and [`part_scheduler`] divides a worker.
 
 pub mod balance;
 pub mod grant;
-pub mod rota;
+pub mod scheduler;
 
 #[cfg(test)]
 mod balance_tests;
 #[cfg(test)]
-mod rota_tests;
+mod scheduler_tests;
 
 use bytes::Bytes;
 use ponos_model::parts::index_of;

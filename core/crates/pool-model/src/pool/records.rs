@@ -269,7 +269,7 @@ structs! {
 
     /// The merged classes of a worker.
     pub struct Seat {
-        /// The number of that of its own lane.
+        /// The number of that of its own queue prefix.
         pub own: u32,
         /// The number of that of its profile.
         pub shared: u32,
@@ -514,7 +514,7 @@ structs! {
         pub number: u64,
         /// Whether it takes nothing new.
         pub draining: bool,
-        /// Its room for suspects: see [`Task::suspicion`].
+        /// Its capacity for suspects: see [`Task::suspicion`].
         pub suspects: u8,
         /// Its group.
         pub group: SmolStr,

@@ -91,7 +91,7 @@ fn empty_part(sources: &[Source], directory: &Directory) -> MemoryStore {
         header.stamp = header.stamp.max(source.header.stamp);
         header.due = header.due.min(source.header.due);
     }
-    // Room for the stamps that `adopt_tasks` moves apart.
+    // Capacity for the stamps that `adopt_tasks` moves apart.
     header.stamp += sources.iter().map(|source| source.tasks.len() as u64).sum::<u64>();
     let mut part = MemoryStore::default();
     part.put(keys::HEADER, header.encode());

@@ -65,12 +65,12 @@ pub fn is_shadow(id: &str) -> bool {
 
 /// What a worker is signalled when a checkpoint of its task has an outcome. The id alone says that the task is cancelled.
 #[must_use]
-pub fn news_of(id: &str) -> TaskId {
-    format_smolstr!("{NEWS}{id}")
+pub fn updates_of(id: &str) -> TaskId {
+    format_smolstr!("{UPDATES}{id}")
 }
 
-/// What [`news_of`] begins with.
-pub const NEWS: char = '+';
+/// What [`updates_of`] begins with.
+pub const UPDATES: char = '+';
 
 /// When a running resident may move to the worker that has its key now. A running task never moves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
@@ -236,7 +236,7 @@ pub enum Outcome {
     Postponed(u64),
     /// Another program completes the task within this time.
     Open(u64),
-    /// The task is suspended until news, or until this time.
+    /// The task is suspended until updates, or until this time.
     Wait(u64, Seen),
     /// The task starts afresh.
     Again(Restart),

@@ -291,7 +291,7 @@ impl Traffic {
             seen: stamp.saturating_sub(self.below(500_000)),
             signalled: if self.one_in(2) { stamp } else { 0 },
             recovers: self.one_in(20),
-            room: self.pick(&[0, 1, 2, 5, 20, 200]),
+            capacity: self.pick(&[0, 1, 2, 5, 20, 200]),
             suspects: self.pick(&[SUSPECTS, SUSPECTS, SUSPECTS, 5, 0]),
             residents: !self.one_in(8),
             running: self.below(9) as u32,
@@ -477,7 +477,7 @@ impl Traffic {
                     worker,
                     beat: self.pick(&[NEVER, beat, beat, 7]),
                     crashed: !self.one_in(3),
-                    place: self.value(),
+                    location: self.value(),
                 })
             }
             3 => {

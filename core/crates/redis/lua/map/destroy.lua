@@ -14,7 +14,7 @@ if type(meta) ~= 'string' or #meta < 16 then
 end
 local generation, revision = struct.unpack('>I8I8', meta)
 if ARGV[5] and tonumber(ARGV[5]) ~= generation then return { '', generation, revision, 0 } end
---#include map/end_life.lua
-local message = end_life(ARGV[4], <TOMBSTONE_MS>)
+--#include map/end_incarnation.lua
+local message = end_incarnation(ARGV[4], <TOMBSTONE_MS>)
 if not message then return { '', generation, revision, 0 } end
 return { message, generation, revision + 1, revision + 1 }

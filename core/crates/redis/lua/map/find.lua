@@ -25,9 +25,9 @@ if not meta or head_end ~= ARGV[2] or log_length ~= <Policy.DEFAULT_LOG_LEN> the
   if meta then refusal, policy_at = check_head(meta, 40, ARGV[2]) end
   if refusal then return redis.error_reply(refusal) end
   local last_write = meta and struct.unpack('>I8', meta, 9) or 0
---#include map/end_life.lua
+--#include map/end_incarnation.lua
   local function expire(tombstone_ms)
-    end_life(last, tombstone_ms)
+    end_incarnation(last, tombstone_ms)
     run = false
   end
 --#include policy.lua

@@ -5,7 +5,7 @@ local count = revision - first + 1
 records[1] = struct.pack('>I8I8I8I4', generation, now, first, count)
 local message = table.concat(records)
 mean = mean == 0 and #message or math.ceil(mean * 0.95 + #message * 0.05)
-local life = generation
+local incarnation = generation
 --#include overlap.lua
 if overlaps then redis.call('UNLINK', log) end -- as when XADD refuses
 --#include map/append.lua

@@ -14,7 +14,7 @@ end
 
 local function set_keeps(task, keeps)
   local summary = machine.summary(task)
-  put(parts_of(task) .. '<Part.SUMMARY>', pack('<Summary>', summary.count, summary.bytes, summary.news, keeps))
+  put(parts_of(task) .. '<Part.SUMMARY>', pack('<Summary>', summary.count, summary.bytes, summary.updates, keeps))
 end
 
 local function drop_archived(shelf, entry)

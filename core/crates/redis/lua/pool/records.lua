@@ -75,10 +75,10 @@ local classes, queues = {}, {}
 local function class_by(key)
   local class = classes[key]
   if class then return class end
-  local lane, mode, kind, version = read('<Layout.CLASS>', key)
-  local owner, is_routed = sub(lane, <Offset.BEHIND_TAG>), byte(lane) == <Key.WORKER_LANE>
+  local queue_prefix, mode, kind, version = read('<Layout.CLASS>', key)
+  local owner, is_routed = sub(queue_prefix, <Offset.BEHIND_TAG>), byte(queue_prefix) == <Key.WORKER_QUEUES>
   class = {
-    key = key, turns = '<Key.TURNS>' .. key, lane = lane, mode = mode, kind = kind, version = version, queues = {},
+    key = key, turns = '<Key.TURNS>' .. key, queue_prefix = queue_prefix, mode = mode, kind = kind, version = version, queues = {},
     worker = is_routed and owner, group = not is_routed and owner,
   }
   if mode == <Mode.MERGED> then
@@ -171,9 +171,9 @@ end
 -- The queue of a ready task.
 local function queue_of(task)
   local spec = task.spec
-  local lane = (spec.routing >= <Routing.Keyed> or task.worker ~= '<Encoded.NO_WORKER>') and '<Key.WORKER_LANE>' .. task.worker
-    or '<Key.GROUP_LANE>' .. task.group
-  return queue(class_by(pack('<Layout.CLASS>', #lane, lane, suspicion(task), #spec.kind, spec.kind, spec.version)), spec.tenant)
+  local queue_prefix = (spec.routing >= <Routing.Keyed> or task.worker ~= '<Encoded.NO_WORKER>') and '<Key.WORKER_QUEUES>' .. task.worker
+    or '<Key.GROUP_QUEUES>' .. task.group
+  return queue(class_by(pack('<Layout.CLASS>', #queue_prefix, queue_prefix, suspicion(task), #spec.kind, spec.kind, spec.version)), spec.tenant)
 end
 
 local function line_of(spec) return '<State.InLine>' .. name(spec.tenant) .. name(spec.key) end

@@ -77,8 +77,8 @@ local function owner(task)
     local lowest, highest, table = read('<Layout.ROUTE_RANGE>', ranges, at)
     if lowest <= version and version <= highest then
       table = route_row('<Key.ROUTE_TABLE>' .. table)
-      local place = read('<Layout.U16>', table, <Offset.BEHIND_U16> + <Size.WORKER> * read('<Layout.U16>', table) + <Size.U16> * spec.slot)
-      return (read('<Layout.WORKER>', table, <Offset.BEHIND_U16> + <Size.WORKER> * place))
+      local location = read('<Layout.U16>', table, <Offset.BEHIND_U16> + <Size.WORKER> * read('<Layout.U16>', table) + <Size.U16> * spec.slot)
+      return (read('<Layout.WORKER>', table, <Offset.BEHIND_U16> + <Size.WORKER> * location))
     end
   end
 end

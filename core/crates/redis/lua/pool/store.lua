@@ -86,13 +86,13 @@ local function edit(entry, is_added, prefix)
 end
 
 -- Puts an entry into a page by its number. Returns false if that does not decide its place.
-local function place(page, entry, offset)
+local function location(page, entry, offset)
   local number = read('<Layout.U64>', entry, offset)
   for at = #page, page.at - 1, -1 do
     local other = at >= page.at and read('<Layout.U64>', page[at], offset)
     if other == number then return page[at] == entry end
     if not other or other < number then
-      if at < #page or page.is_whole then table.insert(page, at + 1, entry) end
+      if at < #page or page.is_complete then table.insert(page, at + 1, entry) end
       return true
     end
   end
@@ -102,9 +102,9 @@ end
 local function insert(entry, prefix, is_last)
   local page, known = edit(entry, true, prefix)
   if not page then return end
-  if page.is_whole and (is_last or page.at > #page) then
+  if page.is_complete and (is_last or page.at > #page) then
     page[#page + 1] = entry
-  elseif not is_last and (#page - page.at > <MAX_SEARCHED_ENTRIES> or not place(page, entry, #prefix + 1)) then
+  elseif not is_last and (#page - page.at > <MAX_SEARCHED_ENTRIES> or not location(page, entry, #prefix + 1)) then
     known[prefix] = nil
   end
 end
@@ -133,13 +133,13 @@ end
 local function first(prefix, tasks)
   local letter = byte(prefix)
   local page = pages[letter] and pages[letter][prefix]
-  if not page or (page.at > #page and not page.is_whole) then
+  if not page or (page.at > #page and not page.is_complete) then
     -- Of most prefixes a call needs only the first entry.
     local limit, prefixes = tasks or page and min(4 * #page + 4, <PAGE_ENTRIES>) or 2, edited[letter]
     if prefixes and (prefixes[prefix] or prefixes[ANY]) then flush_index(letter) end
     -- Redis takes longer to format a number than to read a short range.
     page = stored_range(prefix, limit == 2 and '2' or limit)
-    page.at, page.is_whole = 1, #page < limit
+    page.at, page.is_complete = 1, #page < limit
     pages[letter] = pages[letter] or {}
     pages[letter][prefix] = page
     if tasks and #page > 1 then

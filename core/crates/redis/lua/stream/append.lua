@@ -24,18 +24,18 @@ end
 if is_plain then
   local first = last + 1
   local head = struct.pack('>c1I8I8I8I8I4', 'e', generation, first, now, total, count)
-  local id = string.format('%d-%d', life, last + count)
+  local id = string.format('%d-%d', incarnation, last + count)
 --#include overlap.lua
   -- A log that is ahead of its info is for the others to mend.
   if not overlaps and type(redis.pcall('XADD', log, id, head, events)) == 'string' then
     last, total = last + count, total + bytes
     if first_kept > cut then
       cut = first_kept
-      redis.call('XTRIM', log, 'MINID', string.format('%d-%d', life, cut))
+      redis.call('XTRIM', log, 'MINID', string.format('%d-%d', incarnation, cut))
     end
     if policy then policy.note_write(last, now) end
     local packed =
-      struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, now)
+      struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, now)
     redis.call('HSET', info, '', packed .. head_end)
 --#include stream/tell.lua
     return struct.pack('>I8I8', generation, first)

@@ -6,10 +6,10 @@
 -- the generation and number of the last event that the caller knows, the engine's time (model/clock.rs). The field
 -- of info with an empty name is for the stream itself: generation, last number, bytes ever appended, the number below which
 -- all is trimmed, bytes before it (or fewer), when this window of ids began, bytes before the last mark, its time, the
--- first generation of its life, the server's run, the time of the last call; codec. The field '\1' has each generation with
+-- first generation of its incarnation, the server's run, the time of the last call; codec. The field '\1' has each generation with
 -- its first number. The others are for the groups: up to which event each has settled everything. An entry of the log is
 -- one call. Its only field has as its name the head: 'e', generation, first number, time, bytes before it, number of events;
--- and as its value the events, each behind its length. Its id is the first generation of its life and the number of its
+-- and as its value the events, each behind its length. Its id is the first generation of its incarnation and the number of its
 -- last event. A mark is the first number of an entry, the
 -- bytes before it, its time: there is one for each part of the log.
 
@@ -21,7 +21,7 @@ local here = tonumber(server_run)
 local META = '>I8I8I8I8I8I8I8I8I8I8I8'
 local meta = redis.pcall('HGET', info, '')
 if type(meta) == 'table' then return meta end -- something else has this name; nothing was done
-local generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, latest =
+local generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, latest =
   0, 0, 0, 1, 0, 0, 0, 0, 0, here, 0
 -- Whether a generation begins with this call.
 local renewed = false
@@ -49,7 +49,7 @@ if not meta or head_end ~= ARGV[2] or string.byte(meta, 65) ~= 0 then
   if has_only_limits then policy = nil end
 end
 if meta then
-  generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, latest =
+  generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, latest =
     struct.unpack(META, meta)
   -- Clients agree on the time but for some milliseconds. A client that was more than a minute ahead has found out by now.
   if latest - now < 60000 then now = math.max(now, latest) end

@@ -34,7 +34,7 @@ base = before or (cut > last and total or base)
 trim()
 write_meta()
 -- Readers ask again after the notice of a removed event, and those of every release know it.
-if is_named then redis.pcall('PUBLISH', ARGV[1], 'x' .. struct.pack('>I8I8', life, last)) end
+if is_named then redis.pcall('PUBLISH', ARGV[1], 'x' .. struct.pack('>I8I8', incarnation, last)) end
 
 if max_age == 0 then return { policy.deadline, policy.deadline } end
 local due = now + math.max(max_age, <Policy.IDLE_VISIT_MS>)

@@ -23,7 +23,7 @@ local function seen(id)
   return tonumber(redis.call('HGET', KEYS[4], id) or (now < window + WINDOW and redis.call('HGET', KEYS[5], id)) or nil)
 end
 
--- How many of the events up to `number` of a generation are still in this history; nil for another life.
+-- How many of the events up to `number` of a generation are still in this history; nil for another incarnation.
 local function in_common(of, number)
   local generations = redis.call('HGET', info, '\1') or ''
   for at = 1, #generations, 16 do

@@ -1,6 +1,6 @@
 -- Takes an event out: its number goes to those that were removed, which readers leave out.
 --
--- KEYS: info, log, removed. ARGV: channel, first generation of the life, number. Returns whether it was there.
+-- KEYS: info, log, removed. ARGV: channel, first generation of the incarnation, number. Returns whether it was there.
 
 local meta = redis.call('HGET', KEYS[1], '')
 --#include stream/head.lua

@@ -4,7 +4,7 @@
 local before_all = last
 
 local function write_meta()
-  local packed = struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, now)
+  local packed = struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, now)
   if renewed then
     local begins = struct.pack('>I8I8', generation, before_all + 1)
     local generations = (redis.call('HGET', info, '\1') or '') .. begins
@@ -13,11 +13,11 @@ local function write_meta()
   redis.call('HSET', info, '', packed .. head_end)
 end
 
-local function id_of(number) return string.format('%d-%d', life, number) end
+local function id_of(number) return string.format('%d-%d', incarnation, number) end
 
 -- A call that was stopped between the log and info has left an entry that only the log knows: it counts.
 local function catch_up()
-  if life == 0 then return end
+  if incarnation == 0 then return end
   while true do
     local entry = redis.call('XRANGE', log, '(' .. id_of(last), '+', 'COUNT', 1)[1]
     if not entry then break end
@@ -63,8 +63,8 @@ end
 local function create()
   if meta then return end
   generation, window, renewed = new_generation(), now, true
-  life = generation
-  -- If only the info was lost, the other keys name events of an earlier life by numbers that will be used again. Delayed events have
+  incarnation = generation
+  -- If only the info was lost, the other keys name events of an earlier incarnation by numbers that will be used again. Delayed events have
   -- no numbers yet, and stay.
   redis.call('UNLINK', info, KEYS[4], KEYS[5], marks, KEYS[7])
   if redis.call('XLEN', log) > 0 then redis.call('UNLINK', log) else redis.call('PERSIST', log) end

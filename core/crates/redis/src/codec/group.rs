@@ -49,7 +49,7 @@ impl VersionedGroup {
     pub(crate) fn wrote(&mut self, group: Group, parts: &[Part], version: [u8; 8]) {
         for part in parts {
             let there = match part {
-                Part::Lane(_) => true,
+                Part::Partition(_) => true,
                 Part::Member(consumer) => group.members().contains_key(consumer),
             };
             if there {
@@ -70,9 +70,11 @@ pub(crate) fn push_edit(edit: &Edit, args: &mut Args) {
         Edit::Pause(is_paused) => push(&["pause", if *is_paused { "1" } else { "0" }]),
         Edit::Seek(behind) => push(&["seek", &behind.to_string()]),
         Edit::Skip(seq) => push(&["skip", &seq.to_string()]),
-        Edit::Requeue(places) => {
+        Edit::Requeue(event_refs) => {
             push(&["requeue"]);
-            places.iter().for_each(|(lane, seq)| push(&[&field(Part::Lane(*lane)), &seq.to_string()]));
+            event_refs
+                .iter()
+                .for_each(|(partition, seq)| push(&[&field(Part::Partition(*partition)), &seq.to_string()]));
         }
         Edit::Samples(samples) => {
             args.push("samples");
@@ -96,14 +98,18 @@ mod tests {
         }
         group.apply(1, &Request::Claim(1), 0);
         let fresh = vec![(6, 9), (12, 12)];
-        group.apply(1, &Request::Take(vec![Taking { lane: 1, from: 5, to: 13, fresh, again: vec![] }]), 7);
-        let part = Settling { lane: 1, back: vec![(7, 99)], ..Settling::default() };
-        group.apply(1, &Request::Settle { parts: vec![part], whole: false }, 8);
+        group.apply(
+            1,
+            &Request::Take(vec![Taking { partition: 1, from: 5, to: 13, fresh, again: vec![] }]),
+            7,
+        );
+        let part = Settling { partition: 1, back: vec![(7, 99)], ..Settling::default() };
+        group.apply(1, &Request::Settle { parts: vec![part], is_atomic: false }, 8);
         group
     }
 
     fn fields(group: &Group) -> Vec<(Bytes, Bytes)> {
-        let parts = [Part::Lane(0), Part::Lane(1), Part::Member(1), Part::Member(u64::MAX)];
+        let parts = [Part::Partition(0), Part::Partition(1), Part::Member(1), Part::Member(u64::MAX)];
         let write = |part| {
             (field(part).into(), records::encode_part(group, part, *b"version1").expect("a part").into())
         };
@@ -114,18 +120,18 @@ mod tests {
     fn a_group_is_read_as_it_was_written() {
         let mut group = group();
         let errors = vec![(8, "refused".to_owned())];
-        let part = Settling { lane: 1, back: vec![(8, 99)], errors, ..Settling::default() };
-        group.apply(1, &Request::Settle { parts: vec![part], whole: false }, 8);
+        let part = Settling { partition: 1, back: vec![(8, 99)], errors, ..Settling::default() };
+        group.apply(1, &Request::Settle { parts: vec![part], is_atomic: false }, 8);
         let activity =
             Activity { host: "pod".into(), pid: 1, running: 2, oldest: 3, pace: 4, ..Activity::default() };
         group.apply(u64::MAX, &Request::Report(activity), 9);
         group.apply(u64::MAX, &Request::Evict(1, 0), 9);
         group.apply(1, &Request::Join { beat: 0 }, 9);
         group.apply(1, &Request::Lease(30_000), 9);
-        assert_eq!(group.lanes()[1].crashes.len(), 3);
+        assert_eq!(group.partitions()[1].crashes.len(), 3);
         let state = VersionedGroup::read(&fields(&group), &[], true).expect("a group");
         assert_eq!(state.group, group);
-        assert_eq!(state.version(Part::Lane(1)), Some(*b"version1"));
+        assert_eq!(state.version(Part::Partition(1)), Some(*b"version1"));
         assert_eq!(state.version(Part::Member(2)), None);
     }
 

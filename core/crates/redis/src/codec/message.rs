@@ -9,7 +9,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use ponos_engine::stream::{StreamSink, Tail};
+use ponos_engine::stream::{StreamListener, Tail};
 use ponos_model::error::Result;
 use ponos_model::format;
 use ponos_model::policy::PolicyRecord;
@@ -19,51 +19,51 @@ use ponos_store::records::batch::{HEAD, STREAM_HEAD, batch, last};
 use ponos_store::records::{corrupt, u64_at};
 
 /// Hands a message to the subscribers of the stream.
-pub(crate) fn tell(sinks: &[Arc<dyn StreamSink>], message: &Bytes) -> Result<()> {
+pub(crate) fn tell(listeners: &[Arc<dyn StreamListener>], message: &Bytes) -> Result<()> {
     let number = |at: usize| u64_at(message, at).ok_or_else(|| corrupt("a message ends too soon"));
     match message.first() {
         Some(b'e') if message.len() >= HEAD => {
-            tell_batch(sinks, &message.slice(..HEAD), &message.slice(HEAD..))?;
+            tell_batch(listeners, &message.slice(..HEAD), &message.slice(HEAD..))?;
         }
         Some(b'n') => {
             let last = EventId { generation: number(1)?, seq: number(9)? };
-            sinks.iter().for_each(|sink| sink.grown(last));
+            listeners.iter().for_each(|listener| listener.grown(last));
         }
         Some(b'z') => {
             let due = number(1)?;
-            sinks.iter().for_each(|sink| sink.delayed(due));
+            listeners.iter().for_each(|listener| listener.delayed(due));
         }
         Some(b'x') => {
             let id = EventId { generation: number(1)?, seq: number(9)? };
-            sinks.iter().for_each(|sink| sink.removed(id));
+            listeners.iter().for_each(|listener| listener.removed(id));
         }
         Some(b'g') => {
             let name = std::str::from_utf8(&message[1..]).map_err(|_| corrupt("a group's name"))?;
             match Taken::decode(name) {
-                Some(taken) => sinks.iter().for_each(|sink| sink.taken(&taken)),
-                None => sinks.iter().for_each(|sink| sink.group_changed(name)),
+                Some(taken) => listeners.iter().for_each(|listener| listener.taken(&taken)),
+                None => listeners.iter().for_each(|listener| listener.group_changed(name)),
             }
         }
-        Some(b'd') => sinks.iter().for_each(|sink| sink.grown(EventId::default())),
+        Some(b'd') => listeners.iter().for_each(|listener| listener.grown(EventId::default())),
         _ => return Err(corrupt("a message of an unknown kind")),
     }
     Ok(())
 }
 
 /// Hands a batch to the subscribers of the stream.
-pub(crate) fn tell_batch(sinks: &[Arc<dyn StreamSink>], head: &Bytes, events: &Bytes) -> Result<()> {
-    if sinks.iter().any(|sink| sink.wants_events()) {
+pub(crate) fn tell_batch(listeners: &[Arc<dyn StreamListener>], head: &Bytes, events: &Bytes) -> Result<()> {
+    if listeners.iter().any(|listener| listener.wants_events()) {
         let batch = batch(head, events)?;
-        sinks.iter().for_each(|sink| sink.appended(&batch));
+        listeners.iter().for_each(|listener| listener.appended(&batch));
     } else {
         let last = last(head).ok_or_else(|| corrupt("the head of a batch"))?;
-        sinks.iter().for_each(|sink| sink.grown(last));
+        listeners.iter().for_each(|listener| listener.grown(last));
     }
     Ok(())
 }
 
-/// The first generation of a stream's life, from its own field: its entries are named by it.
-pub(crate) fn life(meta: &Bytes) -> Result<u64> {
+/// The first generation of a stream's incarnation, from its own field: its entries are named by it.
+pub(crate) fn incarnation(meta: &Bytes) -> Result<u64> {
     u64_at(meta, 64).ok_or_else(|| corrupt("its info ends too soon"))
 }
 

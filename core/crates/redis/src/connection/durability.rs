@@ -12,14 +12,14 @@ use ponos_model::topology::Endpoint;
 use super::servers::Servers;
 use crate::answers::{self, unexpected_reply};
 use crate::codec::answer::{field, text};
-use crate::findings::{Facts, unreachable_shard};
+use crate::findings::{ServerInfo, unreachable_shard};
 
 impl Servers {
     /// The weakest promises among the primaries.
     pub(crate) async fn durability(self: &Arc<Self>) -> Result<Durability> {
         let primaries = self.all_primaries().await?;
-        let facts = try_join_all(primaries.iter().map(|primary| self.facts_of(primary))).await?;
-        facts.into_iter().map(|facts| facts.durability).reduce(weaker).ok_or_else(unexpected_reply)
+        let infos = try_join_all(primaries.iter().map(|primary| self.info_of(primary))).await?;
+        infos.into_iter().map(|infos| infos.durability).reduce(weaker).ok_or_else(unexpected_reply)
     }
 
     /// Judges each primary. A shard that does not answer is a finding.
@@ -28,11 +28,11 @@ impl Servers {
         let deadline = time::now() + self.connector.timeout * 4 / 5;
         let primaries = self.all_primaries().await?;
         let asked =
-            primaries.iter().map(|primary| time::within(deadline, "the answer", self.facts_of(primary)));
+            primaries.iter().map(|primary| time::within(deadline, "the answer", self.info_of(primary)));
         let mut findings = Vec::new();
-        for (primary, facts) in primaries.iter().zip(join_all(asked).await) {
-            match facts {
-                Ok(facts) => findings.extend(facts.findings()),
+        for (primary, infos) in primaries.iter().zip(join_all(asked).await) {
+            match infos {
+                Ok(infos) => findings.extend(infos.findings()),
                 Err(error) if self.is_cluster() => {
                     findings.push(unreachable_shard(&self.connector.name(primary), error.message()));
                 }
@@ -49,7 +49,7 @@ impl Servers {
         Ok(self.current_view().await?.shards.into_iter().map(|shard| shard.primary).collect())
     }
 
-    async fn facts_of(&self, primary: &Endpoint) -> Result<Facts> {
+    async fn info_of(&self, primary: &Endpoint) -> Result<ServerInfo> {
         let session = self.any_session(primary).await?;
         let config = session.ask(redis::cmd("CONFIG").arg(&["GET", "save", "appendfsync"]));
         let (info, config) = (session.info("INFO", "default").await?, answers::if_allowed(config.await)?);
@@ -73,7 +73,7 @@ impl Servers {
         );
         let bytes = |name| info.get(name)?.parse().ok();
         let has_failed = |name| info.get(name) == Some("err");
-        Ok(Facts {
+        Ok(ServerInfo {
             server: session.name.clone(),
             version: session.hello.version.clone(),
             durability,

@@ -220,13 +220,13 @@ impl Link {
 
     /// Sends the call of a script once, and gives its answer to `answered`, which must not wait.
     ///
-    /// With `news_first`, subscribers get what the script publishes before the caller gets its answer: a server writes
+    /// With `notifies_first`, subscribers get what the script publishes before the caller gets its answer: a server writes
     /// to its connections in reverse of the order in which it came to have something for them, so the answer to a
     /// ping before the command takes its own answer to the end.
     pub(crate) fn send(
         &self,
         call: ScriptCall<'_>,
-        news_first: bool,
+        notifies_first: bool,
         answered: impl FnOnce(Result<Value>) + Send + 'static,
     ) {
         let route = match self.session(Role::Commands) {
@@ -247,7 +247,7 @@ impl Link {
             }
             answered(answer.map_err(|error| script.locate(error)));
         };
-        self.transmit(route, script.effect, news_first.then_some(PING), &command, answered);
+        self.transmit(route, script.effect, notifies_first.then_some(PING), &command, answered);
     }
 
     /// Sees to it that no write in doubt is still applied to the object with these keys. A write does that by itself: this is
@@ -268,7 +268,7 @@ impl Link {
         command: &[u8],
         answered: impl FnOnce(Result<Value>) + Send + 'static,
     ) {
-        if effect == Effect::Durable && node.is_held() {
+        if effect == Effect::Durable && node.is_paused() {
             return answered(Err(Error::unavailable(format!(
                 "the sentinels are replacing the primary {}",
                 node.name

@@ -56,7 +56,7 @@ pub(super) struct Node {
     /// Whether it refuses writes, although it is connected.
     pub(super) health: Health,
     /// Until when it gets no writes, because sentinels are replacing it: by the steady clock, or 0.
-    pub(super) held_until: AtomicU64,
+    pub(super) paused_until: AtomicU64,
     /// Wakes its supervisor when it has channels to subscribe to.
     pub(super) resubscribe: Notify,
     /// Set when it has no slots any more.
@@ -65,8 +65,8 @@ pub(super) struct Node {
 
 impl Node {
     pub(super) fn new(owner: Owner, name: String) -> Self {
-        let (states, has_scopes, took_write, health, held_until, resubscribe, retired) = Default::default();
-        Self { owner, name, states, has_scopes, took_write, health, held_until, resubscribe, retired }
+        let (states, has_scopes, took_write, health, paused_until, resubscribe, retired) = Default::default();
+        Self { owner, name, states, has_scopes, took_write, health, paused_until, resubscribe, retired }
     }
 
     pub(super) fn state(&self, role: Role) -> State {
@@ -99,8 +99,8 @@ impl Node {
         }
     }
 
-    pub(super) fn is_held(&self) -> bool {
-        let until = self.held_until.load(Ordering::Relaxed);
+    pub(super) fn is_paused(&self) -> bool {
+        let until = self.paused_until.load(Ordering::Relaxed);
         until != 0 && time::steady_ms() < until
     }
 

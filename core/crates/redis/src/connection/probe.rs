@@ -17,7 +17,7 @@ use crate::answers;
 use crate::answers::unexpected_reply;
 use crate::args::Args;
 use crate::codec::answer::parts;
-use crate::names::{MapKeys, Place, PoolKeys, StreamKeys};
+use crate::names::{MapKeys, Namespace, PoolKeys, StreamKeys};
 use crate::resp::Value;
 use crate::script::{PROBE, Target};
 
@@ -35,10 +35,10 @@ pub(super) async fn server(servers: &Servers, session: &Session) -> Result<()> {
              Losses in a failover may go unnoticed too: grant +info"
         );
     }
-    let place = Place { prefix: servers.connector.url.prefix.clone(), database: 0 };
+    let namespace = Namespace { prefix: servers.connector.url.prefix.clone(), database: 0 };
     let (scope, name, codec) = ("probe".to_owned(), "probe".to_owned(), String::new());
-    let map = place.map(&MapId { scope: scope.clone(), name: name.clone(), codec: codec.clone() });
-    let stream = place.stream(&StreamId { scope, name, codec });
+    let map = namespace.map(&MapId { scope: scope.clone(), name: name.clone(), codec: codec.clone() });
+    let stream = namespace.stream(&StreamId { scope, name, codec });
     // Which keys this user may touch shows when objects are opened, and so does what only pools need.
     let commands = [commands_of_map(&map), commands_of_stream(&stream)].concat();
     let commands = for_topology(servers, commands);
@@ -156,12 +156,12 @@ fn arguments(commands: &[Command<'_>]) -> Args {
 
 /// The commands that this user may not run, with their keys or channels; an error if the server does not know one.
 fn lacking(commands: &[Command<'_>], answer: &Value) -> Result<Vec<String>> {
-    let describe = |place: &Value| {
-        let Value::Int(place) = place else { return Err(unexpected_reply()) };
+    let describe = |namespace: &Value| {
+        let Value::Int(namespace) = namespace else { return Err(unexpected_reply()) };
         let words =
-            commands.get((place.unsigned_abs() as usize).wrapping_sub(1)).ok_or_else(unexpected_reply)?;
+            commands.get((namespace.unsigned_abs() as usize).wrapping_sub(1)).ok_or_else(unexpected_reply)?;
         let words: Vec<_> = words.iter().take(2).map(|word| String::from_utf8_lossy(word)).collect();
-        if *place < 0 { Err(answers::without(&words[0])) } else { Ok(words.join(" ")) }
+        if *namespace < 0 { Err(answers::without(&words[0])) } else { Ok(words.join(" ")) }
     };
     parts(answer).iter().map(describe).collect()
 }
@@ -271,11 +271,11 @@ mod tests {
     /// A command that only a script names is refused only when the script runs.
     #[test]
     fn all_that_the_scripts_do_is_asked_for() {
-        let place = Place { prefix: "p:".into(), database: 0 };
+        let namespace = Namespace { prefix: "p:".into(), database: 0 };
         let (scope, name, codec) = ("s".to_owned(), "n".to_owned(), String::new());
-        let map = place.map(&MapId { scope: scope.clone(), name: name.clone(), codec: codec.clone() });
-        let stream = place.stream(&StreamId { scope, name, codec });
-        let pool = place.pool(&PoolId { scope: "s".into(), name: "n".into() });
+        let map = namespace.map(&MapId { scope: scope.clone(), name: name.clone(), codec: codec.clone() });
+        let stream = namespace.stream(&StreamId { scope, name, codec });
+        let pool = namespace.pool(&PoolId { scope: "s".into(), name: "n".into() });
         let (of_map, of_stream) = (commands_of_map(&map), commands_of_stream(&stream));
         for (script, text) in script::all() {
             let asked = match script {

@@ -24,8 +24,8 @@ use super::login::Login;
 use super::node::{Node, Role, State};
 use super::session::Session;
 use crate::answers;
+use crate::backpressure::Backpressure;
 use crate::findings::WriteStop;
-use crate::room::Room;
 
 /// How the primaries are found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,7 +57,7 @@ pub(crate) struct Servers {
     pub(crate) clock: EngineClock,
     pub(super) fences: Fences,
     /// What waits for the servers.
-    pub(crate) room: Arc<Room>,
+    pub(crate) backpressure: Arc<Backpressure>,
     pub(crate) lone_calls: LoneCalls,
     /// On which threads the callers are.
     pub(crate) callers: Callers,
@@ -65,7 +65,7 @@ pub(crate) struct Servers {
 
 impl Servers {
     pub(super) fn new(connector: Connector, topology: Topology, callers: Callers) -> Self {
-        let (slots, nodes, changes, refresh, sentinel_failure, is_closed, room) = Default::default();
+        let (slots, nodes, changes, refresh, sentinel_failure, is_closed, backpressure) = Default::default();
         let clock = EngineClock::new(&connector.url.prefix);
         let lone_calls = LoneCalls::new(callers);
         let is_sharded = AtomicBool::new(topology == Topology::Cluster);
@@ -82,7 +82,7 @@ impl Servers {
             is_closed,
             clock,
             fences: Fences::new(),
-            room,
+            backpressure,
             lone_calls,
             callers,
         }

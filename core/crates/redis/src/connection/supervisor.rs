@@ -111,10 +111,10 @@ impl Supervisor {
 
     /// Returns when the connection is of no more use.
     async fn watch(&self, session: &Session) -> End {
-        let lives: Vec<_> = session.with_barrier().map(|session| Box::pin(until_dead(session))).collect();
+        let deaths: Vec<_> = session.with_barrier().map(|session| Box::pin(until_dead(session))).collect();
         tokio::select! {
             biased;
-            (end, ..) = select_all(lives) => end,
+            (end, ..) = select_all(deaths) => end,
             () = self.until_demoted(session), if self.role == Role::Commands => End::NoPrimary,
             () = self.servers.keep_subscribed(&self.node, session), if self.role == Role::Pushes => End::Closed,
         }

@@ -109,9 +109,9 @@ impl Ledger {
         }
     }
 
-    fn sample(&self, turn: usize) {
+    fn sample(&self, round: usize) {
         let receipts = self.matching(Receipt::needs_sample);
-        if let Some(at) = turn.checked_rem(receipts.len()) {
+        if let Some(at) = round.checked_rem(receipts.len()) {
             receipts[at].doubt();
         }
     }

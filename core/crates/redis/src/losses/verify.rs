@@ -82,7 +82,7 @@ async fn of_map(link: &Link, keys: &MapKeys, mark: Mark) -> Result<Standing> {
         Some(end) if end.generation == 0 => Standing::Gone,
         Some(end) if end < mark => Standing::Lost,
         Some(end) if end.generation == mark.generation => Standing::Outlived,
-        None if first.begins_life() => Standing::Gone,
+        None if first.begins_incarnation() => Standing::Gone,
         _ => Standing::Unknown,
     })
 }
@@ -97,7 +97,7 @@ async fn of_stream(link: &Link, keys: &StreamKeys, mark: Mark) -> Result<Standin
         Some(common) if common.seq < event.seq => Standing::Lost,
         Some(_) if last.generation == event.generation => Standing::Kept,
         Some(_) => Standing::Outlived,
-        None if codec::message::life(head)? > event.generation => Standing::Gone,
+        None if codec::message::incarnation(head)? > event.generation => Standing::Gone,
         None if lineage.estimate_common(event).is_some() => Standing::Lost,
         None => Standing::Unknown,
     })

@@ -94,7 +94,7 @@ impl RedisMap {
     }
 
     /// An entry with its segments, if it has any; `expected` is how many it had a moment ago.
-    async fn whole(&self, key: &[u8], mut expected: u32) -> Result<Option<Entry>> {
+    async fn assemble(&self, key: &[u8], mut expected: u32) -> Result<Option<Entry>> {
         loop {
             let Value::Array(fields) = self.with_segments(key, expected).await? else {
                 return Err(unexpected_reply());
@@ -105,7 +105,7 @@ impl RedisMap {
             });
             let Some(stored) = fields.next() else { return Ok(None) };
             match records::map::decode_entry(&stored)? {
-                Stored::Whole(entry) => {
+                Stored::Inline(entry) => {
                     return Ok(Some(Entry { value: resp::detached(entry.value), ..entry }));
                 }
                 Stored::Long(entry, Segments { count, .. }) if count <= expected => {
@@ -121,7 +121,8 @@ impl RedisMap {
     async fn scan_page(&self, cursor: Cursor, most: usize) -> Result<EntryPage> {
         let link = self.link.pinned_to(cursor.process);
         let asked = self.scan_step.ask();
-        let (fields, next) = hash_page(&link, self.keys().hash(), cursor.place, asked.most.min(most)).await?;
+        let (fields, next) =
+            hash_page(&link, self.keys().hash(), cursor.offset, asked.most.min(most)).await?;
         let count = fields.len() / 2;
         let bytes = fields.iter().map(length).sum();
         asked.learn(count, bytes);
@@ -132,7 +133,7 @@ impl RedisMap {
                 && let Ok(Stored::Long(_, Segments { count, .. })) = records::map::decode_entry(stored)
             {
                 // A list and its segments belong to one moment: that of this read.
-                let entry = self.whole(key, count).await?;
+                let entry = self.assemble(key, count).await?;
                 let list = entry.map(|entry| Ok((records::map::key(key)?, entry))).transpose();
                 lists.extend(readable(&self.name, key, list));
             }
@@ -146,7 +147,7 @@ impl RedisMap {
         Ok(EntryPage {
             entries: Box::new(entries.chain(lists).map(Ok)),
             fields: count as u64,
-            next: next.map(|place| Cursor { place, process: link.pinned_process() }),
+            next: next.map(|offset| Cursor { offset, process: link.pinned_process() }),
             census: if next.is_none() { Some(self.census(&link).await?) } else { None },
         })
     }
@@ -205,7 +206,7 @@ fn entry(key: &Bytes, stored: &Bytes, alone: bool) -> Result<Option<(Key, Entry)
     if !records::map::is_key(key) {
         return Ok(None);
     }
-    let Stored::Whole(mut entry) = records::map::decode_entry(stored)? else { return Ok(None) };
+    let Stored::Inline(mut entry) = records::map::decode_entry(stored)? else { return Ok(None) };
     if alone {
         entry.value = resp::detached(entry.value);
     }
@@ -283,10 +284,10 @@ impl MapEngine for RedisMap {
         })
     }
 
-    fn scan(&self, place: u64) -> Reply<'_, Page> {
+    fn scan(&self, offset: u64) -> Reply<'_, Page> {
         Box::pin(async move {
-            let page = self.scan_page(Cursor { place, process: 0 }, usize::MAX).await?;
-            Ok(Page { entries: page.entries, cursor: page.next.map_or(0, |next| next.place) })
+            let page = self.scan_page(Cursor { offset, process: 0 }, usize::MAX).await?;
+            Ok(Page { entries: page.entries, cursor: page.next.map_or(0, |next| next.offset) })
         })
     }
 
@@ -300,7 +301,7 @@ impl MapEngine for RedisMap {
 
     fn read(&self, key: Key) -> Reply<'_, Option<Entry>> {
         Box::pin(async move {
-            let entry = self.whole(key.as_bytes(), 0).await?;
+            let entry = self.assemble(key.as_bytes(), 0).await?;
             Ok(entry.filter(|entry| entry.alive(self.link.now())))
         })
     }

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Weak};
 
 use ponos_engine::step::Outcome;
-use ponos_engine::{Request, Sink, Source, Verdict};
+use ponos_engine::{MapListener, Request, Source, Verdict};
 use ponos_model::error::{Error, Result};
 use ponos_model::map::change::{Batch, Change, Changes, Effect};
 use ponos_model::map::op::{Op, Refusal};
@@ -40,7 +40,7 @@ pub(crate) enum ScriptKind {
 }
 
 /// What a call has found out about its map.
-pub(crate) enum News {
+pub(crate) enum Notification {
     /// It has made these changes.
     Changes(Batch),
     /// It has changed nothing, and this was the last change when it decided that.
@@ -50,7 +50,7 @@ pub(crate) enum News {
 /// The writes of one map.
 pub(crate) struct Writes {
     link: Arc<Link>,
-    sink: Weak<dyn Sink>,
+    listener: Weak<dyn MapListener>,
     pub(crate) keys: MapKeys,
     pub(super) receipt: Arc<Receipt>,
     codec: String,
@@ -61,19 +61,19 @@ pub(crate) struct Writes {
 impl Writes {
     pub(crate) fn new(
         link: Arc<Link>,
-        sink: Weak<dyn Sink>,
+        listener: Weak<dyn MapListener>,
         keys: MapKeys,
         receipt: Arc<Receipt>,
         codec: &str,
         log_len: u64,
         max_value: usize,
     ) -> Self {
-        Self { link, sink, keys, receipt, codec: codec.to_owned(), log_len, max_value }
+        Self { link, listener, keys, receipt, codec: codec.to_owned(), log_len, max_value }
     }
 
     /// The last change that the local copy has.
     pub(super) fn heard(&self) -> Position {
-        self.sink.upgrade().map_or_else(Position::default, |sink| sink.position())
+        self.listener.upgrade().map_or_else(Position::default, |listener| listener.position())
     }
 
     /// The arguments that all calls begin with, and the last change that this client knows.
@@ -115,7 +115,7 @@ impl BatchKind for Writes {
     type Request = Request;
     type Verdict = Verdict;
     type ScriptKind = ScriptKind;
-    type News = News;
+    type Notification = Notification;
 
     fn size(request: &Request) -> usize {
         request.write.size()
@@ -179,10 +179,10 @@ impl BatchKind for Writes {
         }
     }
 
-    fn tell(&self, news: News) {
-        match (self.sink.upgrade(), news) {
-            (Some(sink), News::Changes(changes)) => sink.batch(&changes, Source::Reply),
-            (Some(sink), News::At(position)) => sink.reached(position),
+    fn tell(&self, notification: Notification) {
+        match (self.listener.upgrade(), notification) {
+            (Some(listener), Notification::Changes(changes)) => listener.batch(&changes, Source::Reply),
+            (Some(listener), Notification::At(position)) => listener.reached(position),
             (None, _) => {}
         }
     }
@@ -205,7 +205,7 @@ fn sets_done(answer: &Value, requests: &[&Request]) -> Option<Result<Done<Writes
         Ok(Verdict::Applied { position, matched: true })
     };
     let verdicts = changes.iter().map(applied).collect();
-    Some(Ok(Done { news: Some(News::Changes(Batch { generation, at, changes })), verdicts }))
+    Some(Ok(Done { notification: Some(Notification::Changes(Batch { generation, at, changes })), verdicts }))
 }
 
 /// The answer has the message that was published and a status for each write.
@@ -223,11 +223,11 @@ fn writes_done(answer: Value, count: usize) -> Option<Result<Done<Writes>>> {
         return None;
     }
     if message.is_empty() {
-        let news = Some(News::At(Position { generation, revision }));
-        return Some(Ok(Done { news, verdicts }));
+        let notification = Some(Notification::At(Position { generation, revision }));
+        return Some(Ok(Done { notification, verdicts }));
     }
     let changes = records::map::decode_message(&message, Keep::Values);
-    Some(changes.map(|changes| Done { news: Some(News::Changes(changes)), verdicts }))
+    Some(changes.map(|changes| Done { notification: Some(Notification::Changes(changes)), verdicts }))
 }
 
 /// The verdict on the one write of a call, from its answer.

@@ -43,9 +43,9 @@ pub(crate) fn reply(answer: &Value) -> Option<Reply> {
 impl BatchKind for Commands {
     type Request = Arc<Command>;
     type Verdict = Reply;
-    /// Whether a command needs room, and the last write before this call.
+    /// Whether a command needs storage, and the last write before this call.
     type ScriptKind = (bool, Mark);
-    type News = ();
+    type Notification = ();
 
     fn size(command: &Arc<Command>) -> usize {
         command.payload_bytes()
@@ -63,13 +63,13 @@ impl BatchKind for Commands {
         &self.keys.names
     }
 
-    fn script((needs_room, _): (bool, Mark)) -> &'static Script {
-        if needs_room { &GROW_POOL } else { &APPLY_POOL }
+    fn script((needs_storage, _): (bool, Mark)) -> &'static Script {
+        if needs_storage { &GROW_POOL } else { &APPLY_POOL }
     }
 
     fn pack(&self, commands: &[&Arc<Command>]) -> ((bool, Mark), Args) {
         (
-            (commands.iter().any(|command| command.needs_room()), self.receipt.last()),
+            (commands.iter().any(|command| command.needs_storage()), self.receipt.last()),
             arguments(&self.keys, self.link.now(), commands),
         )
     }
@@ -86,7 +86,7 @@ impl BatchKind for Commands {
             self.receipt.wrote_pool(before, History(history));
         }
         let verdicts: Vec<_> = replies.iter().map(|each| reply(each).map(Ok)).collect::<Option<_>>()?;
-        Some(Ok(Done { news: None, verdicts }))
+        Some(Ok(Done { notification: None, verdicts }))
     }
 
     fn tell(&self, (): ()) {}

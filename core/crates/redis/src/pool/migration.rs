@@ -92,7 +92,7 @@ impl Opening<'_> {
     #[boxed]
     async fn apply(&self, command: Command) -> Result<Reply> {
         let keys = &self.pool.keys;
-        let script = Commands::script((command.needs_room(), Mark::default()));
+        let script = Commands::script((command.needs_storage(), Mark::default()));
         let args = commands::arguments(keys, self.link.now(), &[&Arc::new(command)]);
         let answer = self.call(self.link.run(script, &keys.names, &args)).await?;
         parts(&answer).first().and_then(commands::reply).ok_or_else(unexpected_reply)
@@ -130,7 +130,7 @@ impl Opening<'_> {
             // Another process may lack what was imported so far, and must not have the old format deleted.
             let attempt =
                 || async { Opening { link: &self.link.pinned(), ..self }.migrate(wanted.clone()).await };
-            paged::whole(attempt).await?;
+            paged::consistent(attempt).await?;
         }
         Ok(open.settings)
     }

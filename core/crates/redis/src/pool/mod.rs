@@ -20,7 +20,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use ponos_engine::Reply;
-use ponos_engine::pool::{Lost, PoolEngine, PoolSink, Topic};
+use ponos_engine::pool::{Lost, PoolEngine, PoolListener, Topic};
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_pool_model::pool::WorkerId;
 use ponos_pool_model::pool::command::{self, Command};
@@ -47,8 +47,8 @@ use crate::connection::socket::pubsub::Subscriber;
 pub(super) struct RedisPool {
     link: Arc<Link>,
     keys: PoolKeys,
-    sink: Weak<dyn PoolSink>,
-    /// Commands that need room travel apart, so that a full server does not refuse others with them.
+    listener: Weak<dyn PoolListener>,
+    /// Commands that need storage travel apart, so that a full server does not refuse others with them.
     growing: Arc<Batcher<Commands>>,
     others: Arc<Batcher<Commands>>,
     listening: Mutex<BTreeMap<Topic, Subscription>>,
@@ -62,7 +62,7 @@ impl RedisPool {
         link: Arc<Link>,
         keys: PoolKeys,
         receipt: Arc<Receipt>,
-        sink: Weak<dyn PoolSink>,
+        listener: Weak<dyn PoolListener>,
     ) -> Self {
         let batcher = || {
             Batcher::new(
@@ -74,7 +74,7 @@ impl RedisPool {
         Self {
             link,
             keys,
-            sink,
+            listener,
             growing,
             others,
             receipt,
@@ -125,7 +125,7 @@ impl PoolEngine for RedisPool {
                 return Ok(());
             }
             let subscribed =
-                self.link.subscribe(&self.channel(topic), Subscriber::Pool(self.sink.clone())).await?;
+                self.link.subscribe(&self.channel(topic), Subscriber::Pool(self.listener.clone())).await?;
             // Two may have asked at once: the one before ends after this one has begun.
             let before = self.listening.lock().insert(topic, subscribed);
             drop(before);
@@ -139,7 +139,7 @@ impl PoolEngine for RedisPool {
     }
 
     fn apply(&self, command: Arc<Command>) -> Reply<'_, command::Reply> {
-        let batcher = if command.needs_room() { &self.growing } else { &self.others };
+        let batcher = if command.needs_storage() { &self.growing } else { &self.others };
         Box::pin(batcher.send(command))
     }
 

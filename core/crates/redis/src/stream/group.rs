@@ -12,9 +12,9 @@ use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
 use ponos_engine::Reply;
-use ponos_engine::stream::{Beat, GroupEngine, StreamSink};
+use ponos_engine::stream::{Beat, GroupEngine, StreamListener};
 use ponos_model::error::Result;
-use ponos_model::stream::group::{Answer, ConsumerId, Group, Part, Place, Request};
+use ponos_model::stream::group::{Answer, ConsumerId, EventRef, Group, Part, Request};
 use ponos_model::stream::record::EventId;
 use ponos_model::stream::rotation::Taken;
 use ponos_store::records;
@@ -55,13 +55,13 @@ pub(crate) struct RedisGroup {
     /// How often its group had changed at the last heartbeat.
     changes: AtomicU64,
     /// Knows in which history of the stream the consumer is.
-    sink: Weak<dyn StreamSink>,
+    listener: Weak<dyn StreamListener>,
     receipt: Arc<Receipt>,
     /// The version of its next change.
     version: AtomicU64,
     last_ack: Mutex<Option<AckRecord>>,
     /// The events whose steps have no answer yet, each with the group's last edit before its first attempt.
-    unanswered: Mutex<BTreeMap<Place, u64>>,
+    unanswered: Mutex<BTreeMap<EventRef, u64>>,
 }
 
 /// A change of a group that the model has decided and the server has not made yet.
@@ -112,7 +112,7 @@ impl RedisGroup {
             stream: stream.watched,
             is_known,
             changes: AtomicU64::default(),
-            sink: stream.sink.clone(),
+            listener: stream.listener.clone(),
             receipt: stream.receipt.clone(),
             version: AtomicU64::new(consumer.wrapping_add(ACKS)),
             last_ack: Mutex::default(),
@@ -132,7 +132,7 @@ impl RedisGroup {
         // A late change could give this consumer events of which it never learns.
         self.link.raise_fence(&self.keys.names).await?;
         let reading = read_group(&self.link, &self.keys, self.owned, Some(self.generation));
-        let (state, has_ended) = tokio::join!(biased; reading, self.has_life_ended());
+        let (state, has_ended) = tokio::join!(biased; reading, self.has_incarnation_ended());
         if has_ended? {
             return Ok(None);
         }
@@ -150,15 +150,15 @@ impl RedisGroup {
         }
     }
 
-    /// Whether the stream is gone, or in another life. The group's keys outlast that if only the stream's info was lost.
-    async fn has_life_ended(&self) -> Result<bool> {
-        if self.sink.upgrade().is_none_or(|sink| sink.last().generation == self.generation) {
+    /// Whether the stream is gone, or in another incarnation. The group's keys outlast that if only the stream's info was lost.
+    async fn has_incarnation_ended(&self) -> Result<bool> {
+        if self.listener.upgrade().is_none_or(|listener| listener.last().generation == self.generation) {
             return Ok(false);
         }
         let mut command = redis::cmd("HGET");
         command.arg(&self.keys.names[0]).arg(b"");
         let Value::Text(head) = self.link.read(command).await? else { return Ok(true) };
-        Ok(codec::message::life(&head).ok() != Some(self.generation))
+        Ok(codec::message::incarnation(&head).ok() != Some(self.generation))
     }
 
     /// Gives members their counts again if the server has lost them. Those that live go on, and the others are evicted after a lease.
@@ -193,7 +193,7 @@ impl RedisGroup {
         args.push(&self.name);
         args.push_number(self.generation);
         args.push_number(group.floor());
-        let generation = self.sink.upgrade().map_or(0, |sink| sink.last().generation);
+        let generation = self.listener.upgrade().map_or(0, |listener| listener.last().generation);
         match request.taken_up_to().filter(|_| !self.owned && group.members().len() > 1) {
             Some(seq) => {
                 args.push(Taken { group: self.name.clone(), last: EventId { generation, seq } }.encode());
@@ -208,8 +208,8 @@ impl RedisGroup {
         args.push(goes);
         args.push(count);
         match request {
-            Request::Take(lanes) => {
-                let last = lanes.iter().map(|taking| taking.to).max().unwrap_or(0);
+            Request::Take(partitions) => {
+                let last = partitions.iter().map(|taking| taking.to).max().unwrap_or(0);
                 args.push([generation.to_be_bytes(), last.to_be_bytes()].concat());
             }
             _ => args.push(""),
@@ -325,7 +325,7 @@ impl GroupEngine for RedisGroup {
             let is_member = !scores.is_empty();
             Ok(Beat {
                 counts: is_member.then(|| counts.collect()),
-                has_news: self.count_changes(&scores) || !is_member,
+                has_updates: self.count_changes(&scores) || !is_member,
             })
         })
     }
@@ -345,7 +345,7 @@ impl GroupEngine for RedisGroup {
     }
 }
 
-/// Reads a group and its settings; `None` if there is none, or not of this life of its stream.
+/// Reads a group and its settings; `None` if there is none, or not of this incarnation of its stream.
 pub(super) async fn read_group(
     link: &Arc<Link>,
     keys: &GroupKeys,
@@ -356,7 +356,7 @@ pub(super) async fn read_group(
     let (mut fields, mut consumers) = (redis::cmd("HGETALL"), redis::cmd("ZRANGE"));
     fields.arg(group);
     consumers.arg(leases).arg(0).arg(-1).arg("WITHSCORES");
-    // A consumer, which names its life, acts on the claims that it finds. One of a deposed primary may be another consumer's by now.
+    // A consumer, which names its incarnation, acts on the claims that it finds. One of a deposed primary may be another consumer's by now.
     let fields = async {
         if generation.is_some() { link.read_confirmed(fields).await } else { link.read(fields).await }
     };
@@ -365,14 +365,17 @@ pub(super) async fn read_group(
         return Err(unexpected_reply());
     };
     let fields = pairs(&fields)?;
-    let life = fields.iter().find(|(field, _)| field == "g").map(|(_, value)| value);
-    let life = life.and_then(|life| std::str::from_utf8(life).ok()?.parse::<u64>().ok());
-    let Some(life) = life.filter(|life| generation.is_none_or(|wanted| wanted == *life)) else {
+    let incarnation = fields.iter().find(|(field, _)| field == "g").map(|(_, value)| value);
+    let incarnation =
+        incarnation.and_then(|incarnation| std::str::from_utf8(incarnation).ok()?.parse::<u64>().ok());
+    let Some(incarnation) =
+        incarnation.filter(|incarnation| generation.is_none_or(|wanted| wanted == *incarnation))
+    else {
         return Ok(None);
     };
     let owned = owned
         || fields
             .iter()
             .any(|(field, value)| field == records::group::SETTINGS && records::group::is_ordered(value));
-    Ok(Some((VersionedGroup::read(&fields, &scores(&consumers)?, owned)?, life)))
+    Ok(Some((VersionedGroup::read(&fields, &scores(&consumers)?, owned)?, incarnation)))
 }

@@ -1,4 +1,4 @@
-//! One look a second, in one command for all streams and sinks of a client (in a cluster, of a slot): where each stream is, should a message have
+//! One look a second, in one command for all streams and listeners of a client (in a cluster, of a slot): where each stream is, should a message have
 //! been lost, and that each consumer lives.
 
 use std::collections::BTreeMap;
@@ -9,7 +9,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use ponos_base::time;
-use ponos_engine::stream::{StreamSink, Tail};
+use ponos_engine::stream::{StreamListener, Tail};
 use ponos_model::error::{Error, Result};
 use ponos_model::format;
 use ponos_model::stream::record::EventId;
@@ -48,7 +48,7 @@ pub(crate) struct Heartbeat {
 struct Stream {
     keys: StreamKeys,
     receipt: Arc<Receipt>,
-    sink: Weak<dyn StreamSink>,
+    listener: Weak<dyn StreamListener>,
     /// Why the last heartbeat could not read it.
     unreadable: Mutex<Option<Error>>,
     is_migrating: AtomicBool,
@@ -75,10 +75,20 @@ impl Heartbeat {
     }
 
     /// Looks at a stream; the number is for [`Heartbeat::forget`].
-    pub(super) fn stream(&self, keys: StreamKeys, receipt: Arc<Receipt>, sink: Weak<dyn StreamSink>) -> u64 {
+    pub(super) fn stream(
+        &self,
+        keys: StreamKeys,
+        receipt: Arc<Receipt>,
+        listener: Weak<dyn StreamListener>,
+    ) -> u64 {
         let number = self.added.fetch_add(1, Ordering::Relaxed);
-        let stream =
-            Stream { keys, receipt, sink, unreadable: Mutex::default(), is_migrating: AtomicBool::default() };
+        let stream = Stream {
+            keys,
+            receipt,
+            listener,
+            unreadable: Mutex::default(),
+            is_migrating: AtomicBool::default(),
+        };
         self.streams.lock().insert(number, Arc::new(stream));
         self.kick.notify_one();
         number
@@ -137,11 +147,12 @@ impl Heartbeat {
             return Ok(());
         }
         let mut args = head(link, streams.len());
-        let heard: Vec<EventId> = streams.iter().map(|stream| push_heard(&stream.sink, &mut args)).collect();
+        let heard: Vec<EventId> =
+            streams.iter().map(|stream| push_heard(&stream.listener, &mut args)).collect();
         for consumer in &consumers {
             args.push(&consumer.name);
             // Lua counts from 1. Place 0 stands for a stream that was closed meanwhile.
-            args.push_number(numbers.binary_search(&consumer.stream).map_or(0, |place| place + 1));
+            args.push_number(numbers.binary_search(&consumer.stream).map_or(0, |index| index + 1));
         }
         let keys: Vec<Vec<u8>> = streams
             .iter()
@@ -172,9 +183,9 @@ pub(super) fn head(link: &Link, streams: usize) -> Args {
     args
 }
 
-/// Adds the last event that the sink knows, and returns it.
-pub(super) fn push_heard(sink: &Weak<dyn StreamSink>, args: &mut Args) -> EventId {
-    let heard = sink.upgrade().map_or_else(EventId::default, |sink| sink.last());
+/// Adds the last event that the listener knows, and returns it.
+pub(super) fn push_heard(listener: &Weak<dyn StreamListener>, args: &mut Args) -> EventId {
+    let heard = listener.upgrade().map_or_else(EventId::default, |listener| listener.last());
     args.push_number(heard.generation);
     args.push_number(heard.seq);
     heard
@@ -183,18 +194,18 @@ pub(super) fn push_heard(sink: &Weak<dyn StreamSink>, args: &mut Args) -> EventI
 impl Stream {
     /// Takes in what a heartbeat has found. A stream that cannot be read stops only its own readers and consumers.
     fn update(self: &Arc<Self>, link: &Arc<Link>, found: Result<Option<Tail>>, heard: EventId) {
-        let Some(sink) = self.sink.upgrade() else { return };
+        let Some(listener) = self.listener.upgrade() else { return };
         match found {
             Ok(tail) => {
                 *self.unreadable.lock() = None;
                 self.receipt.saw_stream(heard, tail.as_ref());
-                tell(&*sink, tail, heard);
+                tell(&*listener, tail, heard);
             }
             Err(error) if format::is_outdated(&error) => self.migrate(link),
             Err(error) => {
                 if self.unreadable.lock().replace(error.again()).is_none() {
                     ponos_engine::log!(warn, stream = self.keys.name(), %error, "the stream cannot be read");
-                    sink.restored(); // its readers ask again, and get the error
+                    listener.restored(); // its readers ask again, and get the error
                 }
             }
         }
@@ -216,16 +227,16 @@ impl Stream {
     }
 }
 
-/// Gives the sink what was found of its stream; `heard` was the last event that it knew when the server was asked.
-fn tell(sink: &dyn StreamSink, tail: Option<Tail>, heard: EventId) {
+/// Gives the listener what was found of its stream; `heard` was the last event that it knew when the server was asked.
+fn tell(listener: &dyn StreamListener, tail: Option<Tail>, heard: EventId) {
     match tail {
         Some(tail) => {
-            sink.grown(tail.last);
-            tail.due.into_iter().for_each(|due| sink.delayed(due));
+            listener.grown(tail.last);
+            tail.due.into_iter().for_each(|due| listener.delayed(due));
         }
-        // The sink has learned of newer events meanwhile.
-        None if sink.last() != heard => {}
-        None => sink.grown(EventId::default()),
+        // The listener has learned of newer events meanwhile.
+        None if listener.last() != heard => {}
+        None => listener.grown(EventId::default()),
     }
 }
 

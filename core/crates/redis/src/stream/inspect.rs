@@ -35,13 +35,13 @@ impl RedisStream {
         let length = self.link.read(redis::cmd("XLEN").arg(self.keys.log()).clone());
         let (Some(head), length) = tokio::try_join!(biased; self.head(), length)? else { return Ok(None) };
         let tail = message::tail(&head, length == Value::Int(0), None)?;
-        self.life.store(message::life(&head)?, Ordering::Relaxed);
+        self.incarnation.store(message::incarnation(&head)?, Ordering::Relaxed);
         Ok(Some(tail))
     }
 
     /// The first batch that reaches an event, if it is readable, and the bytes before it.
     async fn batch_at(&self, seq: u64) -> Result<Option<(Batch, u64)>> {
-        let from = format!("{}-{seq}", self.life.load(Ordering::Relaxed));
+        let from = format!("{}-{seq}", self.incarnation.load(Ordering::Relaxed));
         let found = self
             .link
             .read(redis::cmd("XRANGE").arg(self.keys.log()).arg(&[&from, "+", "COUNT", "1"]).clone())

@@ -22,7 +22,7 @@ use std::sync::{Arc, Weak};
 use futures_util::future::join_all;
 use ponos_base::time;
 use ponos_engine::Reply;
-use ponos_engine::stream::{Joined, StreamEngine, StreamSink, Tail};
+use ponos_engine::stream::{Joined, StreamEngine, StreamListener, Tail};
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_model::format;
 use ponos_model::stream::group::{ConsumerId, Edit, Group};
@@ -66,11 +66,11 @@ pub(super) struct RedisStream {
     keys: StreamKeys,
     receipt: Arc<Receipt>,
     batcher: Arc<Batcher<Publishes>>,
-    sink: Weak<dyn StreamSink>,
+    listener: Weak<dyn StreamListener>,
     /// Where the client keeps its consumers, for steps.
     groups: super::Groups,
-    /// The first generation of the life that was seen last.
-    life: AtomicU64,
+    /// The first generation of the incarnation that was seen last.
+    incarnation: AtomicU64,
     /// The generation in which a read has last asked for the life.
     checked: AtomicU64,
     /// How many events an entry has, on average.
@@ -90,13 +90,13 @@ impl RedisStream {
         heartbeat: Arc<Heartbeat>,
         keys: StreamKeys,
         receipt: Arc<Receipt>,
-        sink: Weak<dyn StreamSink>,
+        listener: Weak<dyn StreamListener>,
         groups: super::Groups,
     ) -> Self {
-        let publishes = Publishes::new(link.clone(), sink.clone(), &keys, receipt.clone());
+        let publishes = Publishes::new(link.clone(), listener.clone(), &keys, receipt.clone());
         let batcher = Batcher::new(link.clone(), publishes);
-        let watched = heartbeat.stream(keys.clone(), receipt.clone(), sink.clone());
-        let (life, density, paging) = (AtomicU64::new(0), AtomicUsize::new(1), Paging::log());
+        let watched = heartbeat.stream(keys.clone(), receipt.clone(), listener.clone());
+        let (incarnation, density, paging) = (AtomicU64::new(0), AtomicUsize::new(1), Paging::log());
         let (checked, subscription) = (AtomicU64::new(0), OnceCell::new());
         Self {
             link,
@@ -104,9 +104,9 @@ impl RedisStream {
             keys,
             receipt,
             batcher,
-            sink,
+            listener,
             groups,
-            life,
+            incarnation,
             checked,
             density,
             paging,
@@ -129,7 +129,7 @@ impl RedisStream {
 
     /// The newest generation that this client knows.
     fn generation(&self) -> u64 {
-        self.sink.upgrade().map_or(0, |sink| sink.last().generation)
+        self.listener.upgrade().map_or(0, |listener| listener.last().generation)
     }
 
     async fn find_tail(&self) -> Result<Option<Tail>> {
@@ -137,18 +137,18 @@ impl RedisStream {
             return self.read_tail().await;
         }
         let mut args = heartbeat::head(&self.link, 1);
-        let heard = heartbeat::push_heard(&self.sink, &mut args);
+        let heard = heartbeat::push_heard(&self.listener, &mut args);
         let answer = match self.run(&HEARTBEAT, &self.keys.publish[..3], &args).await {
             Err(error) if write_stop(&error).is_some() => return self.read_tail().await.map_err(|_| error),
             answer => answer?,
         };
         let found = parts(&answer).first().ok_or_else(unexpected_reply)?;
         if let Value::Array(found) = found {
-            let life = match found.first() {
-                Some(Value::Text(meta)) => codec::message::life(meta)?,
+            let incarnation = match found.first() {
+                Some(Value::Text(meta)) => codec::message::incarnation(meta)?,
                 _ => 0,
             };
-            self.life.store(life, Ordering::Relaxed);
+            self.incarnation.store(incarnation, Ordering::Relaxed);
         }
         heartbeat::tail(&self.link, found).inspect(|tail| self.receipt.saw_stream(heard, tail.as_ref()))
     }
@@ -158,26 +158,26 @@ impl RedisStream {
             return Err(unexpected_reply());
         };
         let [Value::Text(meta), Value::Text(begins)] = &found[..] else { return Ok(Lineage::default()) };
-        self.life.store(codec::message::life(meta)?, Ordering::Relaxed);
+        self.incarnation.store(codec::message::incarnation(meta)?, Ordering::Relaxed);
         let last = codec::message::tail(meta, false, None)?.last.seq;
         Ok(records::batch::lineage(begins, last))
     }
 
     async fn page(&self, from: u64, most: usize) -> Result<Vec<Batch>> {
-        let mut life = self.life.load(Ordering::Relaxed);
-        // A new generation may be another life, whose entries have other ids.
+        let mut incarnation = self.incarnation.load(Ordering::Relaxed);
+        // A new generation may be another incarnation, whose entries have other ids.
         let known = self.generation();
-        if life == 0 || ![life, self.checked.load(Ordering::Relaxed)].contains(&known) {
+        if incarnation == 0 || ![incarnation, self.checked.load(Ordering::Relaxed)].contains(&known) {
             if self.find_tail().await?.is_none() {
                 return Ok(Vec::new());
             }
-            life = self.life.load(Ordering::Relaxed);
+            incarnation = self.incarnation.load(Ordering::Relaxed);
             self.checked.store(known, Ordering::Relaxed);
         }
         let asked = self.paging.ask();
         let entries = most.div_ceil(self.density.load(Ordering::Relaxed)).clamp(1, asked.most);
         let mut log = redis::cmd("XRANGE");
-        log.arg(self.keys.log()).arg(format!("{life}-{from}")).arg("+").arg("COUNT").arg(entries);
+        log.arg(self.keys.log()).arg(format!("{incarnation}-{from}")).arg("+").arg("COUNT").arg(entries);
         let mut removed = redis::cmd("ZRANGEBYSCORE");
         removed.arg(&self.keys.removed).arg(from).arg("+inf").arg("LIMIT").arg(0).arg(1_000);
         let (log, removed) = tokio::join!(self.link.read(log), self.link.read(removed));
@@ -221,7 +221,7 @@ impl RedisStream {
         }
     }
 
-    async fn end_life(&self) -> Result<bool> {
+    async fn end_incarnation(&self) -> Result<bool> {
         let mut keys = self.keys.all();
         keys.push(self.keys.migrated_log());
         let (tail, groups) = tokio::join!(self.find_tail(), group_names(&self.link, &self.keys));
@@ -230,13 +230,13 @@ impl RedisStream {
         if tail.is_err_and(|error| format::is_outdated(&error)) {
             keys.extend(groups.drain(..).flat_map(|name| self.keys.group_in_format_1(&name)));
         }
-        // The first call ends all groups, because it ends their life. Further calls only free memory.
+        // The first call ends all groups, because it ends their incarnation. Further calls only free memory.
         let mut pages = groups.chunks(GROUPS);
         keys.extend(self.keys_of_groups(pages.next().unwrap_or_default()));
         let mut args = Args::default();
         args.push(&self.keys.channel);
         let was = self.run(&DESTROY_STREAM, &keys, &args).await?;
-        self.life.store(0, Ordering::Relaxed);
+        self.incarnation.store(0, Ordering::Relaxed);
         for page in pages {
             let keys = [vec![self.keys.info().clone()], self.keys_of_groups(page)].concat();
             self.run(&SWEEP, &keys, &Args::default())
@@ -259,7 +259,7 @@ impl RedisStream {
     }
 
     /// Where a new group is to begin: a word and a number.
-    async fn place(&self, start: Start) -> Result<(&'static str, u64)> {
+    async fn resolve_start(&self, start: Start) -> Result<(&'static str, u64)> {
         Ok(match start {
             Start::First => ("first", 0),
             Start::End => ("end", 0),
@@ -286,7 +286,7 @@ impl RedisStream {
 
     /// Joins a group. `stored` is the text of its settings, which the server compares.
     async fn enter(&self, name: String, settings: Settings, stored: &[u8], start: Start) -> Result<Joined> {
-        let (word, place) = self.place(start).await?;
+        let (word, resolve_start) = self.resolve_start(start).await?;
         let consumer: ConsumerId = time::random_u64().max(1);
         let keys = self.keys.group(&name);
         let mut args = self.batcher.kind.head(&Retention::default());
@@ -294,18 +294,18 @@ impl RedisStream {
         args.push(stored);
         args.push(records::group::name(consumer));
         args.push(word);
-        args.push_number(place);
-        args.push_number(settings.lanes().unwrap_or(1));
+        args.push_number(resolve_start);
+        args.push_number(settings.partitions().unwrap_or(1));
         args.push(consumer.to_be_bytes()); // its first version
         let names = [&self.keys.all(), &keys.names[1..]].concat();
         let joining = Joining { link: self.link.clone(), keys: keys.clone(), consumer, done: false };
         let Value::Array(answer) = self.run(&JOIN, &names, &args).await? else {
             return Err(unexpected_reply());
         };
-        let (life, fields, leases, is_known) = match &answer[..] {
+        let (incarnation, fields, leases, is_known) = match &answer[..] {
             [
                 Value::Int(1),
-                Value::Int(life),
+                Value::Int(incarnation),
                 Value::Array(fields),
                 Value::Array(leases),
                 Value::Int(told),
@@ -315,7 +315,7 @@ impl RedisStream {
                     warn_of_lost_group(self.keys.name(), &name);
                     self.receipt.report_loss();
                 }
-                (u64::try_from(*life).map_err(|_| unexpected_reply())?, fields, leases, *told > 0)
+                (u64::try_from(*incarnation).map_err(|_| unexpected_reply())?, fields, leases, *told > 0)
             }
             [Value::Int(0), Value::Text(text)] => {
                 let theirs = records::group::decode_settings(&name, text)?;
@@ -327,13 +327,13 @@ impl RedisStream {
             }
             _ => return Err(unexpected_reply()),
         };
-        let owned = settings.lanes().is_some();
+        let owned = settings.partitions().is_some();
         let scores = scores(leases)?;
         let state = VersionedGroup::read(&pairs(fields)?, &scores, owned);
         let state = state.map_err(|error| unreadable_group(&name, &error))?;
         joining.done();
-        self.life.store(life, Ordering::Relaxed);
-        let group = RedisGroup::new(self, keys, name, consumer, life, owned, state, is_known);
+        self.incarnation.store(incarnation, Ordering::Relaxed);
+        let group = RedisGroup::new(self, keys, name, consumer, incarnation, owned, state, is_known);
         group.count_changes(&scores);
         let group = Arc::new(group);
         let mut groups = self.groups.lock();
@@ -394,11 +394,11 @@ impl StreamEngine for RedisStream {
 
     fn listen(&self) -> Reply<'_, bool> {
         Box::pin(async {
-            let news = !self.subscription.initialized();
-            let subscriber = || Subscriber::Stream(self.sink.clone());
+            let is_new = !self.subscription.initialized();
+            let subscriber = || Subscriber::Stream(self.listener.clone());
             let open = || async { self.link.subscribe(&self.keys.channel, subscriber()).await };
             self.subscription.get_or_try_init(open).await?;
-            Ok(news)
+            Ok(is_new)
         })
     }
 
@@ -443,11 +443,11 @@ impl StreamEngine for RedisStream {
     fn remove(&self, id: EventId) -> Reply<'_, bool> {
         Box::pin(async move {
             if self.history().await?.common(id).is_none_or(|common| common.seq != id.seq) {
-                return Ok(false); // it was lost, or is of another life
+                return Ok(false); // it was lost, or is of another incarnation
             }
             let mut args = Args::default();
             args.push(&self.keys.channel);
-            args.push_number(self.life.load(Ordering::Relaxed));
+            args.push_number(self.incarnation.load(Ordering::Relaxed));
             args.push_number(id.seq);
             let [info, log, ..] = self.keys.publish.clone();
             let removed = self.run(&REMOVE, &[info, log, self.keys.removed.clone()], &args).await?;
@@ -463,7 +463,7 @@ impl StreamEngine for RedisStream {
     }
 
     fn destroy(&self) -> Reply<'_, bool> {
-        Box::pin(self.end_life())
+        Box::pin(self.end_incarnation())
     }
 
     fn groups(&self) -> Reply<'_, Vec<(String, Arc<Group>)>> {
@@ -497,7 +497,7 @@ impl StreamEngine for RedisStream {
             args.push_number(self.link.now());
             let count = self.run(&PURGE, &self.keys.all(), &args).await?;
             // The notice may come after the caller's next read.
-            self.sink.upgrade().inspect(|sink| sink.removed(sink.last()));
+            self.listener.upgrade().inspect(|listener| listener.removed(listener.last()));
             number(&count).ok_or_else(unexpected_reply)
         })
     }

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Weak};
 
-use ponos_engine::stream::StreamSink;
+use ponos_engine::stream::StreamListener;
 use ponos_model::error::Result;
 use ponos_model::stream::log::{Fate, Item, Publish, Refusal, Retention, Verdict};
 use ponos_model::stream::record::EventId;
@@ -21,7 +21,7 @@ use crate::script::{APPEND, PUBLISH, Script};
 pub(crate) struct Publishes {
     link: Arc<Link>,
     /// Knows the last event of the stream.
-    sink: Weak<dyn StreamSink>,
+    listener: Weak<dyn StreamListener>,
     keys: Vec<Vec<u8>>,
     receipt: Arc<Receipt>,
     names: StreamKeys,
@@ -39,16 +39,16 @@ pub(crate) enum ScriptKind {
 impl Publishes {
     pub(super) fn new(
         link: Arc<Link>,
-        sink: Weak<dyn StreamSink>,
+        listener: Weak<dyn StreamListener>,
         keys: &StreamKeys,
         receipt: Arc<Receipt>,
     ) -> Self {
-        Self { link, sink, keys: keys.all(), receipt, names: keys.clone() }
+        Self { link, listener, keys: keys.all(), receipt, names: keys.clone() }
     }
 
     /// The arguments that all calls begin with.
     pub(super) fn head(&self, keep: &Retention) -> Args {
-        let heard = self.sink.upgrade().map_or_else(EventId::default, |sink| sink.last());
+        let heard = self.listener.upgrade().map_or_else(EventId::default, |listener| listener.last());
         head(&self.names, keep, self.link.now(), heard)
     }
 }
@@ -65,7 +65,7 @@ impl BatchKind for Publishes {
     type Request = (Publish, Retention);
     type Verdict = Verdict;
     type ScriptKind = ScriptKind;
-    type News = ();
+    type Notification = ();
 
     fn size((request, _): &Self::Request) -> usize {
         request.items.iter().map(|item| item.record.packed().len() + item.dedup.len()).sum()
@@ -106,7 +106,7 @@ impl BatchKind for Publishes {
             ScriptKind::Plain => plain_verdicts(&answer, requests)?,
             ScriptKind::Any => verdicts(&answer).filter(|verdicts| verdicts.len() == requests.len())?,
         };
-        Some(Ok(Done { news: None, verdicts: verdicts.into_iter().map(Ok).collect() }))
+        Some(Ok(Done { notification: None, verdicts: verdicts.into_iter().map(Ok).collect() }))
     }
 
     fn acknowledged(&self, (request, _): &Self::Request, verdict: &Verdict) {

@@ -103,9 +103,9 @@ impl Import {
                 return Err(lost());
             }
         }
-        let whole = |key: &String| self.target.full_name(key);
-        let pairs = self.staged.keys().flat_map(|key| [self.staging(key), whole(key)]);
-        let keys: Vec<_> = pairs.chain(present.iter().map(whole)).collect();
+        let full_key = |key: &String| self.target.full_name(key);
+        let pairs = self.staged.keys().flat_map(|key| [self.staging(key), full_key(key)]);
+        let keys: Vec<_> = pairs.chain(present.iter().map(full_key)).collect();
         let mut args = Args::default();
         self.staged.values().for_each(|(ttl, _)| args.push_number(*ttl));
         self.call(&COMMIT_IMPORT, &keys, &args).await

@@ -56,7 +56,7 @@ impl Replaced {
         record.with_ledger(ledger.write(0))
     }
 
-    /// Drops the ledgers that have ended, and those that there is no room for.
+    /// Drops the ledgers that have ended, and those that there is no capacity for.
     pub fn forget(&mut self, now: u64) {
         while let Some((end, key)) = self.ends.first()
             && (*end < now || self.bytes > BYTES)
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn the_ledger_that_ends_first_makes_room() {
+    fn the_ledger_that_ends_first_makes_capacity() {
         let (mut replaced, half) = (Replaced::default(), Bytes::from(vec![0; BYTES / 2]));
         replaced.add(&"late".into(), &with_result(1, 70, half.clone()), 10);
         replaced.add(&"early".into(), &with_result(2, 50, half), 10);

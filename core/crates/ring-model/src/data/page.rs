@@ -3,21 +3,21 @@
 use std::ops::Range;
 
 use super::record::{Key, Record};
-use super::stored::Held;
+use super::stored::StoredRecord;
 use crate::PartitionId;
 use crate::membership::layout::Sizes;
 
 /// About how many bytes a page has at most.
 const FULL: usize = 1 << 20;
 
-/// A place among all keys: behind this key of a partition.
-pub type Place = (PartitionId, Key);
+/// A position among all keys: behind this key of a partition.
+pub type KeyPosition = (PartitionId, Key);
 
 /// What is to be listed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Wanted {
     /// Where the page begins.
-    pub after: Place,
+    pub after: KeyPosition,
     /// How its keys begin.
     pub prefix: Key,
     /// How many keys there may be at most.
@@ -32,7 +32,7 @@ pub struct Page {
     /// The keys; in the answer of an owner also those that were deleted.
     pub records: Vec<(Key, Record)>,
     /// Where the next page begins; none if there is no more.
-    pub next: Option<Place>,
+    pub next: Option<KeyPosition>,
 }
 
 impl Wanted {
@@ -46,16 +46,16 @@ impl Wanted {
     /// The page that an owner has, of partitions in their order.
     pub fn find<'a, R>(&self, partitions: impl Iterator<Item = (PartitionId, R)>) -> Page
     where
-        R: Iterator<Item = &'a Held>,
+        R: Iterator<Item = &'a StoredRecord>,
     {
         let (mut page, mut bytes) = (Page::default(), 0);
         for (partition, records) in partitions {
             let is_behind = |key: &[u8]| (partition, key) > (self.after.0, &self.after.1[..]);
             let mut found: Vec<_> = records
-                .filter(|held| held.key().starts_with(&self.prefix) && is_behind(held.key()))
+                .filter(|stored| stored.key().starts_with(&self.prefix) && is_behind(stored.key()))
                 .collect();
-            found.sort_by_key(|held| held.key());
-            for (key, record) in found.into_iter().map(Held::entry) {
+            found.sort_by_key(|stored| stored.key());
+            for (key, record) in found.into_iter().map(StoredRecord::entry) {
                 if page.records.len() >= self.most || bytes >= FULL {
                     return page;
                 }

@@ -82,8 +82,8 @@ impl Record {
 
     /// Whether a write may be put together with it.
     #[must_use]
-    pub fn has_room(&self, write: &Self) -> bool {
-        self.siblings().zip(write.siblings()).is_none_or(|(held, write)| held.has_room(write))
+    pub fn has_capacity(&self, write: &Self) -> bool {
+        self.siblings().zip(write.siblings()).is_none_or(|(stored, write)| stored.has_capacity(write))
     }
 
     /// What a list of keys says of it: with empty values if those are not wanted.

@@ -135,7 +135,7 @@ impl Siblings {
 
     /// Whether a write may be put together with it: it does not make too many values of those that are there.
     #[must_use]
-    pub fn has_room(&self, write: &Self) -> bool {
+    pub fn has_capacity(&self, write: &Self) -> bool {
         let both = self.merged(write);
         both.values.len() <= self.values.len().max(1) || (both.values.len() <= MOST && both.size() <= BYTES)
     }

@@ -42,14 +42,14 @@ impl World {
     fn write(&mut self, peer: usize, is_deleted: bool, sees: bool) {
         self.time += 1;
         let own = Version { stamp: Stamp::at(self.time), by: peer as u64, change: 0 };
-        let (held, written) = &mut self.peers[peer];
+        let (stored, written) = &mut self.peers[peer];
         let replaces: Vec<Version> =
-            held.values().iter().filter(|_| sees).map(|value| value.version).collect();
+            stored.values().iter().filter(|_| sees).map(|value| value.version).collect();
         self.replaced.extend(&replaces);
         self.made.extend((!is_deleted).then_some(own));
         let value = (!is_deleted).then(|| Bytes::from(self.time.to_string()));
         let edit = Edit { value, expires: None, replaces, own: written.write(1, own) };
-        *held = held.merged(&edit.siblings());
+        *stored = stored.merged(&edit.siblings());
     }
 
     fn after(steps: &[Step]) -> Self {
@@ -60,9 +60,9 @@ impl World {
                 Step::Blind(peer) => world.write(peer, false, false),
                 Step::Delete(peer) => world.write(peer, true, true),
                 Step::HandOver(peer) => {
-                    let held = std::mem::take(&mut world.peers[peer].0);
+                    let stored = std::mem::take(&mut world.peers[peer].0);
                     let others = (0..3).filter(|other| *other != peer);
-                    others.for_each(|other| world.peers[other].0 = world.peers[other].0.merged(&held));
+                    others.for_each(|other| world.peers[other].0 = world.peers[other].0.merged(&stored));
                 }
                 Step::Exchange(from, to) => {
                     world.peers[to].0 = world.peers[to].0.merged(&world.peers[from].0);
@@ -77,7 +77,7 @@ proptest! {
     #[test]
     fn values_are_kept_until_a_write_has_seen_them(steps in prop::collection::vec(step(), 0..40)) {
         let world = World::after(&steps);
-        let all = world.peers.iter().fold(Siblings::default(), |all, (held, _)| all.merged(held));
+        let all = world.peers.iter().fold(Siblings::default(), |all, (stored, _)| all.merged(stored));
         let left: BTreeSet<Version> = all.values().iter().map(|value| value.version).collect();
         let expected: BTreeSet<Version> = world.made.difference(&world.replaced).copied().collect();
         prop_assert_eq!(left, expected);
@@ -85,7 +85,7 @@ proptest! {
 
     #[test]
     fn they_can_be_put_together_in_any_order_and_again(steps in prop::collection::vec(step(), 0..40)) {
-        let [a, b, c] = World::after(&steps).peers.map(|(held, _)| held);
+        let [a, b, c] = World::after(&steps).peers.map(|(stored, _)| stored);
         prop_assert_eq!(a.merged(&b), b.merged(&a));
         prop_assert_eq!(a.merged(&b).merged(&c), a.merged(&b.merged(&c)));
         prop_assert_eq!(a.merged(&a), a.clone());
@@ -94,7 +94,7 @@ proptest! {
 
     #[test]
     fn versions_are_equal_exactly_where_all_is(steps in prop::collection::vec(step(), 0..40)) {
-        let [a, b, _] = World::after(&steps).peers.map(|(held, _)| held);
+        let [a, b, _] = World::after(&steps).peers.map(|(stored, _)| stored);
         prop_assert_eq!(a.version() == b.version(), a == b);
         prop_assert!(a.merged(&b).version().stamp >= a.version().stamp);
     }
@@ -105,8 +105,8 @@ fn however_often_a_peer_writes_it_costs_one_span() {
     let steps = [Step::Write(0), Step::Write(0), Step::Exchange(0, 1), Step::Write(0), Step::Exchange(0, 1)];
     let steps = steps.repeat(50);
     let world = World::after(&steps);
-    for (held, _) in &world.peers[..2] {
-        assert_eq!((held.values().len(), held.seen().spans().len()), (1, 1));
+    for (stored, _) in &world.peers[..2] {
+        assert_eq!((stored.values().len(), stored.seen().spans().len()), (1, 1));
     }
 }
 
@@ -130,10 +130,10 @@ fn a_write_replaces_as_many_values_as_there_can_be() {
     let mut own = |ms| written.write(1, Version { stamp: Stamp::at(ms), by: 1, change: 0 });
     let add = |own| Edit { value: Some(Bytes::from_static(b"v")), own, ..Edit::default() }.siblings();
     let all = (1..=MOST as u64).fold(Siblings::default(), |all, ms| all.merged(&add(own(10 * ms))));
-    assert!(!all.has_room(&add(own(20_000))));
+    assert!(!all.has_capacity(&add(own(20_000))));
     let replaces = all.values().iter().map(|value| value.version).collect();
     let last = Edit { replaces, own: own(30_000_000), ..Edit::default() }.siblings();
-    assert!(all.has_room(&last));
+    assert!(all.has_capacity(&last));
     assert_eq!(all.merged(&last).values(), []);
     let other = Siblings::default().merged(&last).merged(&add(own(30_000_001)));
     assert_eq!(other.merged(&all).values().len(), 1, "also where none of them was known");

@@ -7,7 +7,7 @@
 
 use super::record::{Key, LINGER, Rank, Record};
 use super::stamp::Stamp;
-use super::stored::Held;
+use super::stored::StoredRecord;
 use super::table::Table;
 use ponos_model::hash::{mix, stable};
 
@@ -54,31 +54,31 @@ fn term(hash: u64, (version, ballot): Rank) -> u64 {
 impl Partition {
     /// About how many bytes of memory a record takes.
     #[must_use]
-    pub fn size_of(held: &Held) -> usize {
-        OWN + held.size()
+    pub fn size_of(stored: &StoredRecord) -> usize {
+        OWN + stored.size()
     }
 
     /// The record of a key.
     #[must_use]
     pub fn get(&self, key: &Key) -> Option<Record> {
-        self.records.get(stable(key), key).map(Held::record)
+        self.records.get(stable(key), key).map(StoredRecord::record)
     }
 
     /// The rank of that record.
     #[must_use]
     pub fn rank_of(&self, key: &Key) -> Option<Rank> {
-        self.records.get(stable(key), key).map(Held::rank)
+        self.records.get(stable(key), key).map(StoredRecord::rank)
     }
 
     /// Of a record and the one that is held for its key: the older one, if it has a ledger that the newer one does not come from.
     #[must_use]
     pub fn replaced<'a>(&'a self, key: &Key, record: &'a Record) -> Option<&'a Record> {
-        let held = self.records.get(stable(key), key)?;
-        let (version, _) = held.rank();
+        let stored = self.records.get(stable(key), key)?;
+        let (version, _) = stored.rank();
         if version.has_origin_of(record.version) || record.change_of(version).is_some() {
             None
         } else if version < record.version {
-            held.with_ledger()
+            stored.with_ledger()
         } else {
             record.ledger().map(|_| record)
         }
@@ -87,10 +87,10 @@ impl Partition {
     /// Takes in a record, unless it has one that is as new. Whether it did.
     pub fn put(&mut self, key: &Key, record: Record, now: u64) -> bool {
         let hash = stable(key);
-        let held = self.records.get(hash, key);
-        let before = held.map(Held::rank);
-        let merged = held.and_then(|held| held.merged(&record));
-        let freed = held.map_or(0, Self::size_of);
+        let stored = self.records.get(hash, key);
+        let before = stored.map(StoredRecord::rank);
+        let merged = stored.and_then(|stored| stored.merged(&record));
+        let freed = stored.map_or(0, Self::size_of);
         let is_known = match &merged {
             Some(merged) => before == Some(merged.rank()),
             None => before >= Some(record.rank()),
@@ -103,9 +103,9 @@ impl Partition {
         let old = before.map_or(0, |rank| term(hash, rank));
         *sum = sum.wrapping_sub(old).wrapping_add(term(hash, record.rank()));
         self.expires = self.expires.min(record.next_expiry().unwrap_or(u64::MAX));
-        let held = Held::new(key, record, now);
-        self.bytes = self.bytes - freed + Self::size_of(&held);
-        self.records.insert(hash, held);
+        let stored = StoredRecord::new(key, record, now);
+        self.bytes = self.bytes - freed + Self::size_of(&stored);
+        self.records.insert(hash, stored);
         self.changed = now;
         true
     }
@@ -129,13 +129,13 @@ impl Partition {
     }
 
     /// All records of one part whose hashes are not before `from`, with their hashes.
-    pub fn list(&self, part: usize, from: u64) -> impl Iterator<Item = (u64, &Held)> {
+    pub fn list(&self, part: usize, from: u64) -> impl Iterator<Item = (u64, &StoredRecord)> {
         let first = part as u64 * SPAN;
         self.records.between(from.max(first), first + (SPAN - 1))
     }
 
     /// All records, in an order that is the same on all peers.
-    pub fn iter(&self) -> impl Iterator<Item = &Held> {
+    pub fn iter(&self) -> impl Iterator<Item = &StoredRecord> {
         self.records.iter()
     }
 
@@ -165,14 +165,14 @@ impl Partition {
         oldest_pinned: impl Fn(&[u8]) -> Option<Stamp>,
     ) {
         let (mut rests, changed) = (Vec::new(), self.changed);
-        self.retain(|held| {
-            let written = match oldest_pinned(held.key()) {
+        self.retain(|stored| {
+            let written = match oldest_pinned(stored.key()) {
                 Some(pinned) => pinned.min(written),
-                None if held.since() < time => return false,
+                None if stored.since() < time => return false,
                 None => written,
             };
-            let Some(rest) = held.siblings_since(written) else { return true };
-            rests.push((Key::copy_from_slice(held.key()), rest, held.since()));
+            let Some(rest) = stored.siblings_since(written) else { return true };
+            rests.push((Key::copy_from_slice(stored.key()), rest, stored.since()));
             false
         });
         for (key, record, since) in rests {
@@ -193,61 +193,65 @@ impl Partition {
         self.expires = u64::MAX;
         let mut has_lapsed = false;
         let (mut rests, changed) = (Vec::new(), self.changed);
-        for held in self.records.iter_mut() {
-            if is_transient(held.key())
-                && let Some(since) = held.gone_since(now)
+        for stored in self.records.iter_mut() {
+            if is_transient(stored.key())
+                && let Some(since) = stored.gone_since(now)
             {
-                if held.has_lapsed(now) {
+                if stored.has_lapsed(now) {
                     has_lapsed = true;
                 } else {
                     self.expires = self.expires.min(since + LINGER);
                 }
                 continue;
             }
-            let Some(end) = held.expires() else { continue };
+            let Some(end) = stored.expires() else { continue };
             if end > now.ms() {
                 self.expires = self.expires.min(end);
                 continue;
             }
-            let record = held.record();
+            let record = stored.record();
             if let Some(siblings) = record.siblings() {
-                rests.push((Key::copy_from_slice(held.key()), siblings.without_expired(now), held.since()));
+                rests.push((
+                    Key::copy_from_slice(stored.key()),
+                    siblings.without_expired(now),
+                    stored.since(),
+                ));
                 continue;
             }
-            let rest = Held::new(held.key(), Record { value: None, ..record }, held.since());
-            self.bytes -= Self::size_of(held) - Self::size_of(&rest);
-            *held = rest;
+            let rest = StoredRecord::new(stored.key(), Record { value: None, ..record }, stored.since());
+            self.bytes -= Self::size_of(stored) - Self::size_of(&rest);
+            *stored = rest;
         }
         for (key, siblings, since) in rests {
             self.put(&key, Record::beside(siblings), since);
         }
         if has_lapsed {
-            self.retain(|held| !(is_transient(held.key()) && held.has_lapsed(now)));
+            self.retain(|stored| !(is_transient(stored.key()) && stored.has_lapsed(now)));
         }
         self.changed = changed;
     }
 
     /// Forgets the record of a key if it `is_spent`.
-    pub fn remove_if(&mut self, key: &Key, is_spent: impl Fn(&Held) -> bool) {
+    pub fn remove_if(&mut self, key: &Key, is_spent: impl Fn(&StoredRecord) -> bool) {
         let hash = stable(key);
         if self.records.get(hash, key).is_some_and(is_spent)
-            && let Some(held) = self.records.remove(hash, key)
+            && let Some(stored) = self.records.remove(hash, key)
         {
             let sum = &mut self.leaves[leaf(hash)];
-            *sum = sum.wrapping_sub(term(hash, held.rank()));
-            self.bytes -= Self::size_of(&held);
+            *sum = sum.wrapping_sub(term(hash, stored.rank()));
+            self.bytes -= Self::size_of(&stored);
         }
     }
 
     /// Forgets the records that do not stay.
-    pub fn retain(&mut self, mut stays: impl FnMut(&Held) -> bool) {
+    pub fn retain(&mut self, mut stays: impl FnMut(&StoredRecord) -> bool) {
         let (leaves, bytes) = (&mut self.leaves, &mut self.bytes);
-        self.records.retain(|hash, held| {
-            let stays = stays(held);
+        self.records.retain(|hash, stored| {
+            let stays = stays(stored);
             if !stays {
                 let sum = &mut leaves[leaf(hash)];
-                *sum = sum.wrapping_sub(term(hash, held.rank()));
-                *bytes -= Self::size_of(held);
+                *sum = sum.wrapping_sub(term(hash, stored.rank()));
+                *bytes -= Self::size_of(stored);
             }
             stays
         });
@@ -257,9 +261,9 @@ impl Partition {
     /// others that matter must have known of it. Returns how many.
     pub fn collect(&mut self, now: Stamp, old: u64, known: u64) -> usize {
         let before = self.records.len();
-        self.retain(|held| {
-            let is_old = held.gone_since(now).is_some_and(|since| since < old);
-            !is_old || held.since() >= known
+        self.retain(|stored| {
+            let is_old = stored.gone_since(now).is_some_and(|since| since < old);
+            !is_old || stored.since() >= known
         });
         before - self.records.len()
     }

@@ -30,7 +30,7 @@ fn filled<'a>(writes: impl IntoIterator<Item = &'a (u8, u64, u64, bool)>) -> Par
 }
 
 fn content(partition: &Partition) -> Vec<(Key, Record)> {
-    partition.iter().map(Held::entry).collect()
+    partition.iter().map(StoredRecord::entry).collect()
 }
 
 proptest! {
@@ -59,7 +59,7 @@ proptest! {
         content(&partition).into_iter().for_each(|(key, record)| { fresh.put(&key, record, 0); });
         prop_assert_eq!((partition.leaves(), partition.bytes()), (fresh.leaves(), fresh.bytes()));
         let is_old = |record: &Record| record.value.is_none() && record.version.stamp.ms() < old;
-        prop_assert!(partition.iter().all(|held| !is_old(&held.record())));
+        prop_assert!(partition.iter().all(|stored| !is_old(&stored.record())));
     }
 }
 

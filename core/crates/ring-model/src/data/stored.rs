@@ -13,17 +13,17 @@ const SMALL: usize = 1 << 10;
 
 /// A stored record.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Held(Form);
+pub struct StoredRecord(Form);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Form {
     /// A [`Head`], the key and the value.
     Packed(Box<[u8]>),
-    Whole(Box<Whole>),
+    Unpacked(Box<Unpacked>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Whole {
+struct Unpacked {
     key: Box<[u8]>,
     record: Record,
     since: u64,
@@ -69,14 +69,14 @@ impl Head {
     }
 }
 
-impl Held {
+impl StoredRecord {
     /// A record that is stored at the time `since`, by the clock of its holder.
     #[must_use]
     pub fn new(key: &[u8], record: Record, since: u64) -> Self {
         let size = key.len() + record.size();
         if record.more.is_some() || size > SMALL {
             let record = Record { value: record.value.as_deref().map(Bytes::copy_from_slice), ..record };
-            return Self(Form::Whole(Box::new(Whole { key: key.into(), record, since })));
+            return Self(Form::Unpacked(Box::new(Unpacked { key: key.into(), record, since })));
         }
         let Record { version, value, expires, .. } = record;
         let mut packed = Vec::with_capacity(Head::LEN + size);
@@ -91,7 +91,7 @@ impl Held {
     pub fn key(&self) -> &[u8] {
         match &self.0 {
             Form::Packed(packed) => Head::read(packed).1,
-            Form::Whole(whole) => &whole.key,
+            Form::Unpacked(unpacked) => &unpacked.key,
         }
     }
 
@@ -100,7 +100,7 @@ impl Held {
     pub fn record(&self) -> Record {
         match &self.0 {
             Form::Packed(packed) => unpack(packed, Bytes::copy_from_slice),
-            Form::Whole(whole) => whole.record.clone(),
+            Form::Unpacked(unpacked) => unpacked.record.clone(),
         }
     }
 
@@ -109,7 +109,7 @@ impl Held {
     pub fn with_ledger(&self) -> Option<&Record> {
         match &self.0 {
             Form::Packed(_) => None,
-            Form::Whole(whole) => whole.record.ledger().map(|_| &whole.record),
+            Form::Unpacked(unpacked) => unpacked.record.ledger().map(|_| &unpacked.record),
         }
     }
 
@@ -160,7 +160,7 @@ impl Held {
     pub fn since(&self) -> u64 {
         match &self.0 {
             Form::Packed(packed) => Head::read(packed).0.since,
-            Form::Whole(whole) => whole.since,
+            Form::Unpacked(unpacked) => unpacked.since,
         }
     }
 
@@ -169,7 +169,7 @@ impl Held {
     pub fn size(&self) -> usize {
         match &self.0 {
             Form::Packed(packed) => packed.len() - Head::LEN,
-            Form::Whole(whole) => whole.key.len() + whole.record.size(),
+            Form::Unpacked(unpacked) => unpacked.key.len() + unpacked.record.size(),
         }
     }
 
@@ -177,7 +177,7 @@ impl Held {
     fn without_value<T>(&self, ask: impl FnOnce(&Record) -> T) -> T {
         match &self.0 {
             Form::Packed(packed) => ask(&unpack(packed, |_| Bytes::new())),
-            Form::Whole(whole) => ask(&whole.record),
+            Form::Unpacked(unpacked) => ask(&unpacked.record),
         }
     }
 }
@@ -202,10 +202,10 @@ mod tests {
         ) {
             let version = Version { stamp: Stamp::from_number(stamp), by, change };
             let record = Record::plain(version, length.map(|length| vec![7; length].into()), expires);
-            let held = Held::new(&key, record.clone(), since);
-            prop_assert_eq!((held.since(), held.size()), (since, key.len() + record.size()));
-            prop_assert_eq!(held.gone_since(version.stamp), record.gone_since(version.stamp));
-            prop_assert_eq!(held.entry(), (key.into(), record));
+            let stored = StoredRecord::new(&key, record.clone(), since);
+            prop_assert_eq!((stored.since(), stored.size()), (since, key.len() + record.size()));
+            prop_assert_eq!(stored.gone_since(version.stamp), record.gone_since(version.stamp));
+            prop_assert_eq!(stored.entry(), (key.into(), record));
         }
     }
 
@@ -214,7 +214,7 @@ mod tests {
         let frame = Bytes::from(vec![0; 1 << 20]);
         for length in [10, 2 * SMALL] {
             let record = Record::plain(Version::default(), Some(frame.slice(..length)), None);
-            let _held = Held::new(b"key", record, 0);
+            let _held = StoredRecord::new(b"key", record, 0);
             assert!(frame.is_unique(), "a value of {length} bytes");
         }
     }

@@ -9,14 +9,14 @@ use crate::{PartitionId, PeerId};
 /// A peer that may own something.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Member {
-    /// Which life of which peer.
+    /// Which incarnation of which peer.
     pub id: PeerId,
-    /// What placement goes by. It stays the same when the peer begins another life.
+    /// What placement goes by. It stays the same when the peer begins another incarnation.
     pub seat: Seat,
 }
 
 impl Member {
-    /// Whether it is a later life of another one: the memory of that is gone then.
+    /// Whether it is a later incarnation of another one: the memory of that is gone then.
     #[must_use]
     pub const fn follows(&self, other: &Self) -> bool {
         self.seat.name == other.seat.name && self.id > other.id

@@ -77,7 +77,7 @@ struct Quotas {
     lacks: Vec<u64>,
     lacking: u64,
     /// For each member, how many more it may get.
-    room: Vec<u64>,
+    capacity: Vec<u64>,
     /// How many copies a partition has, and how many of all are left.
     copies: u64,
     left: u64,
@@ -102,13 +102,13 @@ impl Quotas {
             (left * u64::from(seat.weight) * percent).div_ceil(total.max(1) * 100)
         };
         let lacks: Vec<u64> = seats.iter().map(|seat| part(seat, LEAST).min(partitions)).collect();
-        let room = seats.iter().map(|seat| part(seat, MOST)).collect();
-        Self { lacking: lacks.iter().sum(), lacks, room, copies, left }
+        let capacity = seats.iter().map(|seat| part(seat, MOST)).collect();
+        Self { lacking: lacks.iter().sum(), lacks, capacity, copies, left }
     }
 
     fn claim(&self, member: usize) -> Claim {
         match self.lacks[member] {
-            0 if self.room[member] == 0 => Claim::Full,
+            0 if self.capacity[member] == 0 => Claim::Full,
             0 if self.left <= self.lacking => Claim::Spare,
             lacks if lacks >= self.left.div_ceil(self.copies) => Claim::Urgent,
             _ => Claim::Fair,
@@ -120,7 +120,7 @@ impl Quotas {
             self.lacks[member] -= 1;
             self.lacking -= 1;
         }
-        self.room[member] = self.room[member].saturating_sub(1);
+        self.capacity[member] = self.capacity[member].saturating_sub(1);
         self.left -= 1;
     }
 }

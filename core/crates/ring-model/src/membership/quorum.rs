@@ -148,8 +148,8 @@ impl Owners {
     pub fn few<D: Ord, P: Ord>(&self, level: Level, rank: impl Fn(PeerId) -> (D, P)) -> Peers {
         let layouts = |peer: PeerId| self.sets.iter().filter(|set| set.left.contains(&peer)).count();
         let ranked = |peer| {
-            let (delay, place) = rank(peer);
-            (delay, std::cmp::Reverse(layouts(peer)), place, peer)
+            let (delay, index) = rank(peer);
+            (delay, std::cmp::Reverse(layouts(peer)), index, peer)
         };
         let mut owners: SmallVec<[_; 4]> = self.all().map(ranked).collect();
         owners.sort_unstable();

@@ -243,7 +243,7 @@ impl View {
         self.layouts().any(|layout| layout.has(peer))
     }
 
-    /// Whether the memory of a member of the older layout is lost: somebody has said so, or a later life of it is in the newer one.
+    /// Whether the memory of a member of the older layout is lost: somebody has said so, or a later incarnation of it is in the newer one.
     #[must_use]
     pub fn is_lost(&self, peer: PeerId) -> bool {
         // In the first version of the protocol, a view does not list a replaced member as lost.
@@ -257,7 +257,7 @@ impl View {
         &self.lost
     }
 
-    /// Whether somebody is a later life of a member of the older layout.
+    /// Whether somebody is a later incarnation of a member of the older layout.
     #[must_use]
     pub fn follows(&self, later: &Member, peer: PeerId) -> bool {
         let old = self.old.members();

@@ -39,12 +39,12 @@ impl Peer {
     pub(super) fn admits_record(&mut self, partition: PartitionId, key: &Key, record: &Record) -> bool {
         let is_evicted = self.is_evicted(record);
         if record.changes().is_some()
-            && let Some(stored) = self.partitions.get(&partition).and_then(|held| held.get(key))
+            && let Some(stored) = self.partitions.get(&partition).and_then(|records| records.get(key))
         {
             // A created key may have an older version than an evicted record. And a proposal must not outlast its evicted result.
             let is_spent = self.is_evicted(&stored) || (is_evicted && stored.version < record.version);
-            if let Some(held) = self.partitions.get_mut(&partition).filter(|_| is_spent) {
-                held.remove_if(key, |_| true);
+            if let Some(records) = self.partitions.get_mut(&partition).filter(|_| is_spent) {
+                records.remove_if(key, |_| true);
             }
         }
         !is_evicted
@@ -79,10 +79,10 @@ impl Peer {
     /// Drops the records of a partition from before the horizon. Returns how many it has checked.
     fn sweep(&mut self, partition: PartitionId) -> usize {
         let (horizon, delay) = (self.eviction.horizon, self.rules.max_delay());
-        let Some(held) = self.partitions.get_mut(&partition) else { return 0 };
-        let before = held.len();
-        held.retain(|held| written(held.rank(), delay) >= horizon);
-        self.eviction.evicted += (before - held.len()) as u64;
+        let Some(records) = self.partitions.get_mut(&partition) else { return 0 };
+        let before = records.len();
+        records.retain(|records| written(records.rank(), delay) >= horizon);
+        self.eviction.evicted += (before - records.len()) as u64;
         before
     }
 
@@ -95,9 +95,11 @@ impl Peer {
         let (each, mut sample) = (SAMPLE / self.partitions.len().max(1) + 1, Vec::new());
         for partition in self.partitions.values() {
             // Records are in the order of their hashes, which has nothing to do with their age.
-            let weigh = |held| Partition::size_of(held) * partition.len() / each.min(partition.len());
+            let weigh = |records| Partition::size_of(records) * partition.len() / each.min(partition.len());
             let first = partition.iter().take(each);
-            sample.extend(first.map(|held| (written(held.rank(), self.rules.max_delay()), weigh(held))));
+            sample.extend(
+                first.map(|records| (written(records.rank(), self.rules.max_delay()), weigh(records))),
+            );
         }
         sample.retain(|(stamp, _)| *stamp <= self.clock.now(self.now.wall));
         sample.sort_unstable();

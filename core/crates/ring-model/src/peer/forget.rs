@@ -26,14 +26,14 @@ impl Peer {
         while looked < most
             && let Some(partition) = self.unseen.pop()
         {
-            let Some(mut held) = self.partitions.remove(&partition) else { continue };
-            looked += held.len();
-            if held.has_expired(self.clock.now(self.now.wall)) {
+            let Some(mut records) = self.partitions.remove(&partition) else { continue };
+            looked += records.len();
+            if records.has_expired(self.clock.now(self.now.wall)) {
                 // With a stamp that the clock keeps: if the machine's clock is set back, these values stay expired.
-                held.drop_expired(self.clock.next(self.now.wall), |key| self.transient.drops(key));
+                records.drop_expired(self.clock.next(self.now.wall), |key| self.transient.drops(key));
             }
-            if self.keeps(&view, partition, &mut held) {
-                self.partitions.insert(partition, held);
+            if self.keeps(&view, partition, &mut records) {
+                self.partitions.insert(partition, records);
                 self.release_pins(&view, partition);
             } else {
                 self.strays.remove(&partition);
@@ -62,8 +62,8 @@ impl Peer {
     pub(super) fn forget_old_hints(&mut self) {
         let oldest = self.oldest_hint();
         for (partition, since) in &self.strays {
-            if let Some(held) = self.partitions.get_mut(partition) {
-                drop_old_hints(*partition, held, *since, oldest, &self.pins);
+            if let Some(records) = self.partitions.get_mut(partition) {
+                drop_old_hints(*partition, records, *since, oldest, &self.pins);
             }
         }
     }
@@ -76,36 +76,36 @@ impl Peer {
     }
 
     /// Forgets what is old in a partition. Whether the rest is still needed.
-    fn keeps(&self, view: &View, partition: PartitionId, held: &mut Partition) -> bool {
+    fn keeps(&self, view: &View, partition: PartitionId, records: &mut Partition) -> bool {
         let now = self.now.here;
         if let Some(since) = self.strays.get(&partition) {
             // Also while partitions move, however long that takes.
-            drop_old_hints(partition, held, *since, self.oldest_hint(), &self.pins);
-            return !held.is_empty() && !self.is_taken(view, partition, held);
+            drop_old_hints(partition, records, *since, self.oldest_hint(), &self.pins);
+            return !records.is_empty() && !self.is_taken(view, partition, records);
         }
         if !view.is_moving() && self.turned + self.rules.remember < now {
             let time = self.clock.now(self.now.wall);
             let old = time.ms().saturating_sub(self.rules.remember);
-            held.collect(time, old, self.sync.given(view.newest(), partition));
+            records.collect(time, old, self.sync.given(view.newest(), partition));
         }
         true
     }
 
     /// Whether all owners have what is here of a partition.
-    pub(super) fn is_taken(&self, view: &View, partition: PartitionId, held: &Partition) -> bool {
-        !view.is_moving() && self.sync.given(view.newest(), partition) > held.changed()
+    pub(super) fn is_taken(&self, view: &View, partition: PartitionId, records: &Partition) -> bool {
+        !view.is_moving() && self.sync.given(view.newest(), partition) > records.changed()
     }
 }
 
 /// Records are hints `since` their partition belongs to others, or since they came.
 fn drop_old_hints(
     partition: PartitionId,
-    held: &mut Partition,
+    records: &mut Partition,
     since: u64,
     oldest: (u64, Stamp),
     pins: &Pins,
 ) {
     if since < oldest.0 {
-        held.drop_old(oldest, |key| pins.oldest_write(partition, key));
+        records.drop_old(oldest, |key| pins.oldest_write(partition, key));
     }
 }

@@ -14,14 +14,14 @@ const CALL: u64 = 5_000;
 impl Peer {
     /// What its next heartbeat says.
     pub(super) fn hello(&self) -> Beat {
-        let whole = self.view.as_ref().and_then(|view| {
+        let complete = self.view.as_ref().and_then(|view| {
             let layouts = [view.newest(), view.oldest()];
-            layouts.into_iter().find(|layout| self.sync.is_whole(layout)).map(|layout| layout.number())
+            layouts.into_iter().find(|layout| self.sync.is_complete(layout)).map(|layout| layout.number())
         });
         let (is_client, evicts) = (self.rules.is_client, self.rules.evicts);
         let joins = self.view.as_ref().filter(|view| !is_client && !view.newest().has(self.me.id));
         Beat {
-            synced: whole.unwrap_or(0),
+            synced: complete.unwrap_or(0),
             leaves: self.leaves || is_client,
             lacks_memory: !evicts && self.bytes() >= self.rules.max_memory,
             is_behind: self.now.here < self.skew.behind_until,
@@ -72,7 +72,7 @@ impl Peer {
     /// Takes in a heartbeat. A new caller gets its echo at once, so that both are there for each other after two round trips.
     pub(super) fn take_beat(&mut self, from: PeerId, beat: Beat, echo: Echo, theirs: Option<ViewId>) {
         let is_new = !self.company.is_caller(from, self.now.here);
-        self.has_news |= self.company.beat(beat, echo, theirs, self.now.here);
+        self.has_updates |= self.company.beat(beat, echo, theirs, self.now.here);
         if is_new && from != self.me.id {
             self.beat_to(from, self.hello());
         }

@@ -5,7 +5,7 @@ use super::super::message::{Body, Round};
 use super::super::request::{Done, Options, Unmet, Why};
 use super::super::{AGAIN, PeerId};
 use super::{Output, Peer};
-use crate::data::page::{Page, Place, Wanted};
+use crate::data::page::{KeyPosition, Page, Wanted};
 use crate::data::record::Key;
 
 /// A listing under way.
@@ -20,7 +20,7 @@ pub(super) struct OpenListing {
 impl Peer {
     /// Where a key is when all are listed.
     #[must_use]
-    pub fn place(&self, key: Key) -> Place {
+    pub fn position(&self, key: Key) -> KeyPosition {
         (self.partition_of(&key), key)
     }
 
@@ -73,8 +73,8 @@ impl Peer {
         let own: Vec<_> = partitions.filter(|partition| view.owns(self.me.id, *partition)).collect();
         // Who lacks something would hide it from others.
         if own.iter().all(|partition| self.may_answer(*partition)) {
-            let held = own.into_iter().filter_map(|id| Some((id, self.partitions.get(&id)?.iter())));
-            let page = wanted.find(held);
+            let records = own.into_iter().filter_map(|id| Some((id, self.partitions.get(&id)?.iter())));
+            let page = wanted.find(records);
             self.send(from, Body::Listed(round, page));
         }
     }

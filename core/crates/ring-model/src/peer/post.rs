@@ -28,8 +28,8 @@ impl Post {
 impl Peer {
     /// Whether a message can be sent to a peer without waiting.
     #[must_use]
-    pub fn has_room(&self, to: PeerId, channel: &[u8]) -> bool {
-        self.outbox(to, channel).is_none_or(|outbox| outbox.has_room(self.now.here))
+    pub fn has_capacity(&self, to: PeerId, channel: &[u8]) -> bool {
+        self.outbox(to, channel).is_none_or(|outbox| outbox.has_capacity(self.now.here))
     }
 
     fn outbox(&self, to: PeerId, channel: &[u8]) -> Option<&Outbox> {

@@ -29,7 +29,7 @@ impl Peer {
             self.hears(id) && is_synced && !self.leaves(id)
         };
         let mut others = layout.members().iter().map(|member| member.id).filter(|id| *id != self.me.id);
-        let is_well = self.rules.is_client || (layout.has(self.me.id) && self.is_whole() && !self.leaves);
+        let is_well = self.rules.is_client || (layout.has(self.me.id) && self.is_complete() && !self.leaves);
         is_well && !self.is_fenced() && others.all(is_sound)
     }
 

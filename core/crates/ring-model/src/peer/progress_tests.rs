@@ -25,7 +25,7 @@ fn first() -> View {
 /// A peer that has memory for one record.
 fn peer(id: u64, view: View) -> Peer {
     let mut peer = Peer::new(member(id), Rules { max_memory: 1, ..Rules::default() });
-    peer.turn(Arc::new(view));
+    peer.install_view(Arc::new(view));
     peer
 }
 
@@ -70,7 +70,7 @@ fn a_peer_at_its_memory_limit_neither_keeps_nor_acknowledges_a_hint() {
 #[test]
 fn a_peer_that_wakes_up_first_drops_the_values_of_hints_that_have_become_too_old() {
     let mut other = Peer::new(member(2), Rules::default());
-    other.turn(Arc::new(first()));
+    other.install_view(Arc::new(first()));
     let key = Key::from("k");
     let oldest = other.rules.max_delay();
     let at = |time| Moment { here: time, wall: 1_000_000 + time };
@@ -82,7 +82,8 @@ fn a_peer_that_wakes_up_first_drops_the_values_of_hints_that_have_become_too_old
         other.serve(by, Body::Write(round, key.clone(), Record::beside(edit.siblings())));
     }
     other.step(at(oldest + 1_000), Input::Flush);
-    let held = other.held(&key).unwrap();
-    let writers: Vec<u64> = held.siblings().unwrap().values().iter().map(|value| value.version.by).collect();
+    let stored = other.stored(&key).unwrap();
+    let writers: Vec<u64> =
+        stored.siblings().unwrap().values().iter().map(|value| value.version.by).collect();
     assert_eq!(writers, [4]);
 }

@@ -48,13 +48,14 @@ impl Peer {
     fn offer_all(&mut self, with_own: bool) {
         let Some(view) = self.view.clone() else { return };
         let layout = view.newest();
-        let is_offered = |partition: PartitionId, held: &Partition| match self.strays.contains_key(&partition)
-        {
-            true => !self.is_taken(&view, partition, held),
-            false => with_own || self.is_unmixed(&view, partition),
-        };
-        let held = self.partitions.iter().filter(|(id, held)| !held.is_empty() && is_offered(**id, held));
-        let offered: Vec<(PartitionId, u64)> = held.map(|(id, held)| (*id, held.root())).collect();
+        let is_offered =
+            |partition: PartitionId, records: &Partition| match self.strays.contains_key(&partition) {
+                true => !self.is_taken(&view, partition, records),
+                false => with_own || self.is_unmixed(&view, partition),
+            };
+        let records =
+            self.partitions.iter().filter(|(id, records)| !records.is_empty() && is_offered(**id, records));
+        let offered: Vec<(PartitionId, u64)> = records.map(|(id, records)| (*id, records.root())).collect();
         let me = self.me.id;
         for member in layout.members().iter().filter(|member| member.id != me) {
             let of = offered.iter().filter(|(partition, _)| layout.owns(member.id, *partition));
@@ -81,9 +82,9 @@ impl Peer {
                 for partition in partitions {
                     let before = self.sync.gave(partition, from, since);
                     let is_offered = self.strays.contains_key(&partition) || self.mixes.is_some();
-                    let held = self.partitions.get(&partition).filter(|_| is_offered);
+                    let records = self.partitions.get(&partition).filter(|_| is_offered);
                     // Others pull a few partitions at a time: who has got one is offered the next at once.
-                    if held.is_some_and(|held| before <= held.changed()) {
+                    if records.is_some_and(|records| before <= records.changed()) {
                         self.offer = self.offer.min(self.now.here + super::TICK);
                     }
                 }
@@ -114,8 +115,8 @@ impl Peer {
             let gone = record.gone_since(now);
             let is_old = forgets && gone.is_some_and(|since| since + self.rules.remember < now.ms());
             let is_old = is_old || self.has_lapsed(&key, &record);
-            let held = self.partitions.get(&page.partition);
-            if !is_old || held.is_some_and(|held| held.get(&key).is_some()) {
+            let records = self.partitions.get(&page.partition);
+            if !is_old || records.is_some_and(|records| records.get(&key).is_some()) {
                 new += u64::from(self.keep(page.partition, &key, record));
             }
         }

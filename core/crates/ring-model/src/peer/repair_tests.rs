@@ -36,7 +36,7 @@ fn what_all_are_about_to_forget_is_taken_only_while_somebody_may_have_an_older_v
         let mut peer = peer(now, turned);
         let records = vec![deleted("k", at)];
         peer.take(2, Page { partition: 0, from: 0, next: None, records, since: 0 });
-        peer.partitions().get(&0).is_some_and(|held| held.get(&b"k".to_vec().into()).is_some())
+        peer.partitions().get(&0).is_some_and(|records| records.get(&b"k".to_vec().into()).is_some())
     };
     assert!(takes(0, now - remember / 2), "it was deleted just now");
     assert!(!takes(0, now - 2 * remember), "the others forget it as well");
@@ -74,6 +74,6 @@ fn neither_old_heartbeats_nor_a_new_view_are_contact_with_the_ring() {
     assert_eq!(peer.contact, 1_000);
     peer.step(Moment { here: 601_000, wall: 601_000 }, Input::Tick);
     assert_eq!(peer.contact, 1_000, "the other one was heard before the pause");
-    peer.turn(Arc::new(view.moving(members[..1].to_vec())));
+    peer.install_view(Arc::new(view.moving(members[..1].to_vec())));
     assert_eq!(peer.contact, 1_000, "the ring may be many views further");
 }

@@ -20,7 +20,7 @@ const FAREWELL: Bytes = Bytes::new();
 /// How many bytes of an update count as a millisecond on the way, before it is sent again.
 const BYTES_PER_MS: usize = 1_000;
 
-/// News of a peer, for the program.
+/// Updates of a peer, for the program.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Notice {
     /// It has sent messages on this channel.
@@ -149,8 +149,8 @@ impl Peer {
     pub(super) fn take_update(&mut self, from: PeerId, update: Update) {
         let Some(contact) = self.roster.contacts.get_mut(&from) else { return };
         let changes = contact.replica.take(update).into_iter();
-        let news = changes.filter(|(name, _)| *name != FAREWELL && contact.presence != Presence::Left);
-        self.out.extend(news.map(|entry| Output::Notice(from, Notice::Announced(entry))));
+        let updates = changes.filter(|(name, _)| *name != FAREWELL && contact.presence != Presence::Left);
+        self.out.extend(updates.map(|entry| Output::Notice(from, Notice::Announced(entry))));
         let version = contact.replica.version();
         self.send(from, Body::Noted(version));
         self.review_contact(from);

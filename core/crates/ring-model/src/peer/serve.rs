@@ -33,7 +33,7 @@ impl Peer {
             self.tiers = self.tiers.with(view.newest().sizes().tier(partition));
         }
         if op == Op::Get && self.is_enough(&view, partition, options.level) {
-            let record = self.held(&key);
+            let record = self.stored(&key);
             return self.tell(call, Ok(Done { record, acks: 1, ..Done::default() }));
         }
         self.last += 1;
@@ -185,14 +185,14 @@ impl Peer {
                 self.send(from, Body::Found(round, None));
             }
             Body::Read(round, key) if self.may_answer(self.partition_of(&key)) => {
-                self.send(from, Body::Found(round, self.held(&key)));
+                self.send(from, Body::Found(round, self.stored(&key)));
             }
             Body::Check(round, key) if self.may_answer(self.partition_of(&key)) => {
-                self.send(from, Body::Found(round, self.held(&key).map(|held| held.listed(false))));
+                self.send(from, Body::Found(round, self.stored(&key).map(|stored| stored.listed(false))));
             }
             Body::Write(round, key, record) | Body::PinnedWrite(round, key, record)
                 if record.siblings().is_some()
-                    && self.held(&key).is_some_and(|held| !held.has_room(&record)) =>
+                    && self.stored(&key).is_some_and(|stored| !stored.has_capacity(&record)) =>
             {
                 self.send(from, Body::Full(round));
             }
@@ -207,16 +207,16 @@ impl Peer {
             Body::Write(round, key, record) => {
                 self.keep(self.partition_of(&key), &key, record);
                 self.send(from, Body::Written(round));
-                self.end_turn(from, &key);
+                self.release_key(from, &key);
             }
             Body::Claim(round, key, ballot, since) if self.may_answer(self.partition_of(&key)) => {
-                let answer = self.turns.claim(Claim { from, round, key, ballot, since }, self.now.here);
+                let answer = self.promises.claim(Claim { from, round, key, ballot, since }, self.now.here);
                 self.answer_claims(answer);
             }
             Body::TryWrite(round, key, record, oldest) => self.try_write(from, round, &key, record, oldest),
-            Body::Yield(key) => self.end_turn(from, &key),
+            Body::Yield(key) => self.release_key(from, &key),
             Body::Change(round, key, record) => {
-                let holds = record.ballot().is_some_and(|ballot| self.turns.agree(&key, ballot));
+                let holds = record.ballot().is_some_and(|ballot| self.promises.agree(&key, ballot));
                 if holds {
                     self.keep(self.partition_of(&key), &key, record);
                 }
@@ -272,8 +272,8 @@ impl Peer {
             && self.view.as_ref().is_some_and(|view| !view.owns(self.me.id, self.partition_of(key)))
     }
 
-    fn end_turn(&mut self, from: PeerId, key: &Key) {
-        let next = self.turns.end(key, from, self.now.here);
+    fn release_key(&mut self, from: PeerId, key: &Key) {
+        let next = self.promises.end(key, from, self.now.here);
         self.answer_claims(next);
     }
 
@@ -283,8 +283,8 @@ impl Peer {
             let (to, body) = match answer {
                 Answer::Outbid(Claim { from, round, .. }) => (from, Body::Outbid(round)),
                 Answer::Granted(Claim { from, round, key, .. }) => {
-                    let held = self.held(&key).map(|held| self.replaced.added_to(&key, held));
-                    (from, Body::Found(round, held))
+                    let stored = self.stored(&key).map(|stored| self.replaced.added_to(&key, stored));
+                    (from, Body::Found(round, stored))
                 }
             };
             self.send(to, body);

@@ -22,11 +22,11 @@ fn accepts(owner: &mut Peer, request: u64, ms: u64) -> bool {
 fn a_direct_write_keeps_its_answer_and_no_new_one_is_taken_during_a_hand_over() {
     let view = Arc::new(View::first(1, Sizes { partitions: 1, copies: 1 }, vec![member(1)]));
     let owner = &mut Peer::new(member(1), Rules::default());
-    owner.turn(view.clone());
+    owner.install_view(view.clone());
     assert!(accepts(owner, 1, 10) && accepts(owner, 2, 30));
     assert!(!accepts(owner, 3, 20), "it is older than an acknowledged write");
     assert!(accepts(owner, 1, 10), "it was kept when it came first");
-    owner.turn(Arc::new(view.moving(vec![member(2)])));
+    owner.install_view(Arc::new(view.moving(vec![member(2)])));
     assert!(!accepts(owner, 4, 40), "the next owner may have acknowledged a newer one");
     assert!(accepts(owner, 1, 10) && !accepts(owner, 3, 20));
 }

@@ -67,7 +67,7 @@ impl Peer {
         verdict
     }
 
-    /// Ends this life, unless the ring still depends on its memory.
+    /// Ends this incarnation, unless the ring still depends on its memory.
     fn give_up_stamps(&mut self) {
         if self.view.as_ref().is_none_or(|view| !view.members().contains(&self.me.id)) {
             self.is_over = true;

@@ -59,9 +59,9 @@ impl Peer {
     pub(super) fn drop_lapsed(&mut self, partition: PartitionId, key: &Key) {
         let now = self.clock.now(self.now.wall);
         if self.transient.drops(key)
-            && let Some(held) = self.partitions.get_mut(&partition)
+            && let Some(records) = self.partitions.get_mut(&partition)
         {
-            held.remove_if(key, |held| held.has_lapsed(now));
+            records.remove_if(key, |records| records.has_lapsed(now));
         }
     }
 

@@ -25,7 +25,7 @@ pub(super) struct Dialer {
     tls: Option<TlsFiles>,
     /// Whether the servers speak HTTP/2.
     is_http2: bool,
-    turn: AtomicUsize,
+    next_server: AtomicUsize,
 }
 
 impl Dialer {
@@ -33,7 +33,7 @@ impl Dialer {
     /// `Invalid` if the files of TLS cannot be read.
     pub(super) fn new(name: &'static str, servers: Vec<String>, tls: Option<TlsFiles>) -> Result<Self> {
         tls.as_ref().map(|files| Tls::new(host_of(&servers[0]), files)).transpose()?;
-        Ok(Self { name, servers, tls, is_http2: false, turn: AtomicUsize::new(0) })
+        Ok(Self { name, servers, tls, is_http2: false, next_server: AtomicUsize::new(0) })
     }
 
     pub(super) fn for_http2(self) -> Self {
@@ -46,7 +46,7 @@ impl Dialer {
 
     /// The server that was dialled last.
     pub(super) fn server(&self) -> &str {
-        &self.servers[self.turn.load(Ordering::Relaxed) % self.servers.len()]
+        &self.servers[self.next_server.load(Ordering::Relaxed) % self.servers.len()]
     }
 
     /// Connects to the next server that accepts.
@@ -61,7 +61,7 @@ impl Dialer {
 
     /// Certificates are read each time: they may have been renewed.
     async fn dial_next(&self) -> Result<Box<dyn Socket>> {
-        self.turn.fetch_add(1, Ordering::Relaxed);
+        self.next_server.fetch_add(1, Ordering::Relaxed);
         let server = self.server();
         let socket = TcpStream::connect(server).await.map_err(|error| self.failed(error))?;
         socket.set_nodelay(true).map_err(|error| self.failed(error))?;

@@ -78,8 +78,8 @@ impl Found {
             .chain(&self.fate_error)
     }
 
-    fn update(&mut self, source: usize, asked: Instant, news: Result<Vec<String>>) {
-        match news {
+    fn update(&mut self, source: usize, asked: Instant, lookup: Result<Vec<String>>) {
+        match lookup {
             Ok(addresses) => self.sources[source] = Source { addresses, asked: Some(asked), error: None },
             Err(error) => {
                 if self.sources[source].error.is_none() {
@@ -133,8 +133,8 @@ impl Finder {
             tasks.spawn(async move {
                 loop {
                     let asked = time::now();
-                    let news = source.find().await;
-                    sender.send_modify(|found| found.update(number, asked, news));
+                    let lookup = source.find().await;
+                    sender.send_modify(|found| found.update(number, asked, lookup));
                     time::sleep(time::jitter(pause)).await;
                 }
             });

@@ -140,7 +140,7 @@ impl Reply<'_> {
         }
     }
 
-    pub(super) async fn whole(mut self) -> Result<Vec<u8>> {
+    pub(super) async fn read_to_end(mut self) -> Result<Vec<u8>> {
         while self.read().await? {}
         // After an error of a server, the next one gets its turn.
         if !self.status.is_server_error() {

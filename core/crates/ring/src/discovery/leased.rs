@@ -79,9 +79,9 @@ impl<F: Folder> Discovery for Leased<F> {
         Box::pin(async move {
             let entries = self.folder.entries().await?;
             // A registry that has lost this peer's entry too says nothing by its gaps.
-            let is_whole = self.own.get().is_some_and(|own| entries.contains(own));
+            let is_complete = self.own.get().is_some_and(|own| entries.contains(own));
             let is_gone = address_in(entry).is_some() && !entries.iter().any(|known| known == entry);
-            Ok(if is_whole && is_gone { Fate::Expired } else { Fate::Unknown })
+            Ok(if is_complete && is_gone { Fate::Expired } else { Fate::Unknown })
         })
     }
 }

@@ -14,7 +14,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use ponos_base::rt::Tasks;
-use ponos_base::url::{Place, Registry};
+use ponos_base::url::{Location, Registry};
 use ponos_model::error::Result;
 
 pub(crate) use self::finder::{Finder, Silent};
@@ -93,16 +93,16 @@ impl Authority {
         // No name of a ring is a prefix of another one, or a path.
         let name = percent_encoding::utf8_percent_encode(ring, http::ESCAPED);
         let folder = |given: &str| format!("/{}/ring-{name}", if given.is_empty() { "ponos" } else { given });
-        Ok(match &registry.place {
-            Place::Pods { selector, port: given, namespace } => {
+        Ok(match &registry.location {
+            Location::Pods { selector, port: given, namespace } => {
                 let ports = Ports { given: *given, own: port };
                 let pods = Arc::new(Pods::watch(registry, selector, ports, namespace.as_deref(), tasks)?);
                 Self { discovery: pods.clone(), pods: Some(pods) }
             }
-            Place::Etcd(given) => {
+            Location::Etcd(given) => {
                 Self::new(Arc::new(Leased::new(etcd::Etcd::new(registry, &folder(given), tasks.clone())?)))
             }
-            Place::ZooKeeper(given) => {
+            Location::ZooKeeper(given) => {
                 Self::new(Arc::new(Leased::new(zookeeper::ZooKeeper::new(registry, folder(given))?)))
             }
         })

@@ -51,14 +51,14 @@ async fn serve(service: &str) -> Result<Vec<String>> {
     let records = resolver.srv_lookup(name).await.map_err(|why| unknown(&why))?;
     let mut addresses = Vec::new();
     for record in records.answers() {
-        let RData::SRV(place) = &record.data else { continue };
-        match resolver.lookup_ip(place.target.clone()).await {
+        let RData::SRV(srv) = &record.data else { continue };
+        match resolver.lookup_ip(srv.target.clone()).await {
             Ok(hosts) => {
-                addresses.extend(hosts.iter().map(|host| SocketAddr::new(host, place.port).to_string()));
+                addresses.extend(hosts.iter().map(|host| SocketAddr::new(host, srv.port).to_string()));
             }
             // It may have gone, or not be there yet.
             Err(error) => {
-                tracing::debug!(target: "ponos::ring", host = %place.target, %error, "a peer has no address");
+                tracing::debug!(target: "ponos::ring", host = %srv.target, %error, "a peer has no address");
             }
         }
     }

@@ -180,7 +180,7 @@ impl Channel {
     /// *Errors*: `Timeout`; `Closed`.
     pub async fn room(&self, peers: &[PeerId]) -> Result<()> {
         self.until("channel.send", |process| {
-            Ok(peers.iter().all(|peer| process.model().has_room(peer.0, &self.name)))
+            Ok(peers.iter().all(|peer| process.model().has_capacity(peer.0, &self.name)))
         })
         .await
     }
@@ -195,13 +195,13 @@ impl Channel {
         let marks: Vec<_> = self.with(NAME, |process| {
             Ok(peers.iter().map(|peer| (peer.0, process.ask_for_ack(*peer, &self.name))).collect())
         })?;
-        let mut is_whole = true;
+        let mut is_complete = true;
         let has_ended = |process: &mut Process| {
             let states = marks.iter().map(|(peer, mark)| process.model().delivery(*peer, &self.name, *mark));
-            is_whole = states.clone().all(|state| state == Progress::Arrived);
+            is_complete = states.clone().all(|state| state == Progress::Arrived);
             Ok(states.clone().all(|state| state != Progress::UnderWay))
         };
-        self.until(NAME, has_ended).await.map(|()| is_whole)
+        self.until(NAME, has_ended).await.map(|()| is_complete)
     }
 
     /// Announces a small value under a name, or changes it. It lasts until it is withdrawn, or this peer has left or was given up.

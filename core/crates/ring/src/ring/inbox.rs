@@ -98,7 +98,7 @@ impl Signal {
 pub(super) struct Inbox {
     events: Vec<ChannelEvent>,
     message_bytes: usize,
-    news_bytes: usize,
+    updates_bytes: usize,
     /// How many messages of each peer have found no room.
     dropped: BTreeMap<PeerId, Option<u64>>,
     /// Whether the reader knows the peers and announcements, so that changes are enough.
@@ -121,15 +121,15 @@ impl Inbox {
     }
 
     /// Adds a change of the peers or of their announcements.
-    pub(super) fn add_news(&mut self, event: ChannelEvent) {
+    pub(super) fn add_update(&mut self, event: ChannelEvent) {
         if !self.is_current {
             return;
         }
-        self.news_bytes +=
+        self.updates_bytes +=
             128 + if let ChannelEvent::Announced { value, .. } = &event { value.len() } else { 0 };
         self.events.push(event);
         self.signal.raise();
-        if self.news_bytes >= BYTES {
+        if self.updates_bytes >= BYTES {
             self.reset();
         }
     }
@@ -152,7 +152,7 @@ impl Inbox {
                 .into_iter()
                 .map(|(peer, count)| ChannelEvent::Gap { peer, count }),
         );
-        (self.message_bytes, self.news_bytes, self.is_current, self.was_read) = (0, 0, true, true);
+        (self.message_bytes, self.updates_bytes, self.is_current, self.was_read) = (0, 0, true, true);
         self.signal.is_empty.store(true, Ordering::Release);
         events
     }
@@ -177,7 +177,7 @@ mod tests {
         assert_eq!(inbox.take(current), current());
         for _ in 0..5 {
             inbox.add_mail(peer, Delivery { lost: Some(0), payloads: [half.clone()].into() });
-            inbox.add_news(ChannelEvent::Announced { peer, name: "a".into(), value: half.clone() });
+            inbox.add_update(ChannelEvent::Announced { peer, name: "a".into(), value: half.clone() });
         }
         assert!(matches!(
             inbox.take(current)[..],

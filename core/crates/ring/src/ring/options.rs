@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ponos_base::url::{Callers, Lost, PeerUrl, Place, RingUrl, Role, add, with_brackets};
+use ponos_base::url::{Callers, Location, Lost, PeerUrl, RingUrl, Role, add, with_brackets};
 use ponos_model::error::{Error, Result};
 
 use crate::discovery::Discovery;
@@ -50,7 +50,7 @@ impl JoinOptions {
             Err(_) => PeerUrl::parse_as(role, text)?, // which says what is wrong
         };
         let has_leases =
-            url.registry.as_ref().is_some_and(|registry| !matches!(registry.place, Place::Pods { .. }));
+            url.registry.as_ref().is_some_and(|registry| !matches!(registry.location, Location::Pods { .. }));
         match self.discovery {
             Some(_) if !url.ring.peers.is_empty() => {
                 Err(Error::invalid("peers and discovery are two ways to find the others: give one"))

@@ -26,7 +26,7 @@ use ponos_model::error::{Error, Result};
 use ponos_ring_model::PeerId;
 use ponos_ring_model::commands::command::{Order, Outcome, Reach, Results};
 use ponos_ring_model::commands::stateful::Applied;
-use ponos_ring_model::data::page::Place;
+use ponos_ring_model::data::page::KeyPosition;
 use ponos_ring_model::data::record::Key;
 use ponos_ring_model::membership::layout::Member;
 use ponos_ring_model::membership::placement::Seat;
@@ -168,8 +168,8 @@ impl Process {
     }
 
     /// Where a key is when all are listed.
-    pub(super) fn place(&self, key: Key) -> Place {
-        self.peer.place(key)
+    pub(super) fn position(&self, key: Key) -> KeyPosition {
+        self.peer.position(key)
     }
 
     /// Has owners of a key run a command: so many have to answer, in so many milliseconds.
@@ -358,7 +358,7 @@ impl Process {
         if self.finder.found().listed.contains(address) { Trust::Host } else { Trust::Authority }
     }
 
-    /// The ring has taken this peer for dead, or there is a later life of it: it begins again with nothing.
+    /// The ring has taken this peer for dead, or there is a later incarnation of it: it begins again with nothing.
     fn begin_anew(&mut self) {
         let old = std::mem::replace(&mut self.peer, begin(&self.wire, self.seat, self.rules));
         let steps = self.steps.iter().map(|(command, step)| Input::Define(command.clone(), Some(step.mode)));
@@ -392,7 +392,7 @@ impl Process {
     }
 }
 
-/// Begins a new life in a seat. Its id is higher than those of earlier lives, and different from those of others.
+/// Begins a new incarnation in a seat. Its id is higher than those of earlier incarnations, and different from those of others.
 fn begin(wire: &Wire, seat: Seat, rules: Rules) -> Peer {
     let id = (time::wall_ms() << CHANCE) | (time::random_u64() >> (u64::BITS - CHANCE));
     wire.name(id);

@@ -81,7 +81,7 @@ pub(crate) struct Applied {
     /// The text of a step that has failed.
     #[prost(string, optional, tag = "4")]
     failed: Option<String>,
-    /// A place in [`REFUSALS`].
+    /// An index in [`REFUSALS`].
     #[prost(uint32, optional, tag = "5")]
     refusal: Option<u32>,
 }
@@ -106,7 +106,7 @@ impl From<stateful::Applied> for Applied {
 
 impl From<Applied> for stateful::Applied {
     fn from(Applied { call, result, is_final, failed, refusal }: Applied) -> Self {
-        let refusal = refusal.map(|place| REFUSALS.get(place as usize).cloned().unwrap_or(Failure::Busy));
+        let refusal = refusal.map(|index| REFUSALS.get(index as usize).cloned().unwrap_or(Failure::Busy));
         Self { call, is_final, ending: failed.map(Failure::Step).or(refusal).map_or(Ok(result), Err) }
     }
 }
@@ -164,7 +164,7 @@ pub(crate) struct Announcements {
     #[prost(uint64, tag = "1")]
     version: u64,
     #[prost(bool, tag = "2")]
-    is_whole: bool,
+    is_complete: bool,
     #[prost(message, repeated, tag = "3")]
     entries: Vec<Announcement>,
 }
@@ -179,16 +179,16 @@ struct Announcement {
 }
 
 impl From<bulletin::Update> for Announcements {
-    fn from(bulletin::Update { version, is_whole, entries }: bulletin::Update) -> Self {
+    fn from(bulletin::Update { version, is_complete, entries }: bulletin::Update) -> Self {
         let entry =
             |(name, value): bulletin::Entry| Announcement { name: name.into(), value: value.map(Into::into) };
-        Self { version, is_whole, entries: entries.into_iter().map(entry).collect() }
+        Self { version, is_complete, entries: entries.into_iter().map(entry).collect() }
     }
 }
 
 impl From<Announcements> for bulletin::Update {
-    fn from(Announcements { version, is_whole, entries }: Announcements) -> Self {
+    fn from(Announcements { version, is_complete, entries }: Announcements) -> Self {
         let entry = |Announcement { name, value }| (name.into(), value.map(Into::into));
-        Self { version, is_whole, entries: entries.into_iter().map(entry).collect() }
+        Self { version, is_complete, entries: entries.into_iter().map(entry).collect() }
     }
 }

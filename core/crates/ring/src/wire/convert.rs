@@ -10,7 +10,7 @@ use bytes::Bytes;
 use ponos_ring_model::PartitionId;
 use ponos_ring_model::commands::command::{Order, Outcome};
 use ponos_ring_model::data::agreement::{self, ChangeId, Changes, Proposal};
-use ponos_ring_model::data::page::{self, Place, Wanted};
+use ponos_ring_model::data::page::{self, KeyPosition, Wanted};
 use ponos_ring_model::data::record::{Key, More, Record};
 use ponos_ring_model::data::seen::Span;
 use ponos_ring_model::data::siblings::{Sibling, Siblings};
@@ -280,8 +280,8 @@ impl From<(Version, ChangeId)> for frame::Past {
     }
 }
 
-impl From<Place> for frame::Place {
-    fn from((partition, key): Place) -> Self {
+impl From<KeyPosition> for frame::KeyPosition {
+    fn from((partition, key): KeyPosition) -> Self {
         Self { partition: partition.into(), key }
     }
 }
@@ -373,7 +373,7 @@ impl frame::Message {
                 Body::List(Round { request, round }, Wanted { after, prefix, most, values })
             }
             frame::Body::Listed(frame::Listed { request, round, records, next }) => {
-                let (records, next) = (read_records(records)?, read_all(next, frame::Place::read)?);
+                let (records, next) = (read_records(records)?, read_all(next, frame::KeyPosition::read)?);
                 Body::Listed(Round { request, round }, page::Page { records, next })
             }
             frame::Body::Prepare(vote) => Body::Prepare(vote.ballot()?),
@@ -425,8 +425,8 @@ impl frame::Page {
     }
 }
 
-impl frame::Place {
-    fn read(self) -> Option<Place> {
+impl frame::KeyPosition {
+    fn read(self) -> Option<KeyPosition> {
         Some((partition(self.partition)?, self.key))
     }
 }

@@ -126,7 +126,7 @@ fn of_applications() -> Vec<Body> {
         Body::Copies(vec![(key.clone(), Record::plain(Version::default(), Some(payload.clone()), None))]),
         Body::Mail(Outbox::new(channel.clone(), 4).push(payload.clone(), 0)),
         Body::Delivered(Ack { channel, epoch: 4, next: 2, seen: 3 }),
-        Body::Announcements(Update { version: 2, is_whole: false, entries }),
+        Body::Announcements(Update { version: 2, is_complete: false, entries }),
         Body::Noted(0),
         Body::Relay(7, Box::new(Message { view: None, stamp: Default::default(), body: Body::Noted(1) })),
         Body::Relayed(8, Box::new(Message { view: None, stamp: Default::default(), body: Body::Noted(2) })),

@@ -27,12 +27,12 @@ pub(crate) enum Standing {
 
 #[derive(Default)]
 pub(super) struct Directory {
-    places: BTreeMap<PeerId, Place>,
+    peers: BTreeMap<PeerId, PeerAddress>,
     /// The number of the last change.
     version: u64,
 }
 
-struct Place {
+struct PeerAddress {
     address: String,
     entry: String,
     learned: Instant,
@@ -44,51 +44,52 @@ impl Directory {
     /// Takes in what a peer says of itself, or what it knows of another one.
     pub(super) fn learn(&mut self, Known { peer, address, entry }: Known) {
         let learned = time::now();
-        let new = || Place { address, entry: String::new(), learned, told: None };
-        let place = self.places.entry(peer).or_insert_with(new);
-        place.learned = learned;
-        if place.entry.is_empty() && !entry.is_empty() {
-            (place.entry, place.told) = (entry, None);
+        let new = || PeerAddress { address, entry: String::new(), learned, told: None };
+        let record = self.peers.entry(peer).or_insert_with(new);
+        record.learned = learned;
+        if record.entry.is_empty() && !entry.is_empty() {
+            (record.entry, record.told) = (entry, None);
         }
     }
 
     /// Forgets who is unknown, and notes what is to be passed on. A new member is passed on again: others may have forgotten it.
     pub(super) fn update(&mut self, standing: impl Fn(PeerId) -> Standing) {
         let (now, version) = (time::now(), &mut self.version);
-        self.places.retain(|peer, place| {
+        self.peers.retain(|peer, record| {
             let standing = standing(*peer);
             if matches!(standing, Standing::Unknown | Standing::Caller) {
-                place.told = None;
-            } else if place.told.is_none_or(|(_, told)| told != standing && standing == Standing::Member) {
+                record.told = None;
+            } else if record.told.is_none_or(|(_, told)| told != standing && standing == Standing::Member) {
                 *version += 1;
-                place.told = Some((*version, standing));
+                record.told = Some((*version, standing));
             }
-            standing != Standing::Unknown || now < place.learned + GRACE
+            standing != Standing::Unknown || now < record.learned + GRACE
         });
     }
 
     /// What has changed since the version `told`, which becomes the present one.
-    pub(super) fn news(&self, told: &mut u64) -> Vec<Known> {
+    pub(super) fn updates(&self, told: &mut u64) -> Vec<Known> {
         let since = std::mem::replace(told, self.version);
-        let news = self.places.iter().filter(|(_, place)| place.told.is_some_and(|(told, _)| told > since));
-        let known = |(peer, place): (&PeerId, &Place)| Known {
+        let updates =
+            self.peers.iter().filter(|(_, record)| record.told.is_some_and(|(told, _)| told > since));
+        let known = |(peer, record): (&PeerId, &PeerAddress)| Known {
             peer: *peer,
-            address: place.address.clone(),
-            entry: place.entry.clone(),
+            address: record.address.clone(),
+            entry: record.entry.clone(),
         };
-        news.map(known).collect()
+        updates.map(known).collect()
     }
 
     pub(super) fn address(&self, peer: PeerId) -> Option<&str> {
-        self.places.get(&peer).map(|place| place.address.as_str())
+        self.peers.get(&peer).map(|record| record.address.as_str())
     }
 
     pub(super) fn entry(&self, peer: PeerId) -> Option<&str> {
-        self.places.get(&peer).map(|place| place.entry.as_str()).filter(|entry| !entry.is_empty())
+        self.peers.get(&peer).map(|record| record.entry.as_str()).filter(|entry| !entry.is_empty())
     }
 
     pub(super) fn addresses(&self) -> impl Iterator<Item = (PeerId, &str)> {
-        self.places.iter().map(|(peer, place)| (*peer, place.address.as_str()))
+        self.peers.iter().map(|(peer, record)| (*peer, record.address.as_str()))
     }
 }
 
@@ -103,23 +104,26 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn an_address_is_passed_on_only_when_something_has_changed() {
         let (mut directory, mut told) = (Directory::default(), 0);
-        let mut news = |directory: &mut Directory, standing| {
+        let mut updates = |directory: &mut Directory, standing| {
             directory.update(|_| standing);
-            directory.news(&mut told)
+            directory.updates(&mut told)
         };
         directory.learn(known(1, ""));
-        assert_eq!(news(&mut directory, Standing::Caller), []);
-        assert_eq!(news(&mut directory, Standing::There), [known(1, "")]);
+        assert_eq!(updates(&mut directory, Standing::Caller), []);
+        assert_eq!(updates(&mut directory, Standing::There), [known(1, "")]);
         directory.learn(known(1, ""));
-        assert_eq!(news(&mut directory, Standing::There), []);
-        assert_eq!(news(&mut directory, Standing::Member), [known(1, "")]);
+        assert_eq!(updates(&mut directory, Standing::There), []);
+        assert_eq!(updates(&mut directory, Standing::Member), [known(1, "")]);
         directory.learn(known(1, "pod"));
-        assert_eq!(news(&mut directory, Standing::Member), [known(1, "pod")]);
-        assert_eq!(news(&mut directory, Standing::Member), []);
-        assert_eq!(directory.news(&mut 0), [known(1, "pod")], "a new connection gets all");
+        assert_eq!(updates(&mut directory, Standing::Member), [known(1, "pod")]);
+        assert_eq!(updates(&mut directory, Standing::Member), []);
+        assert_eq!(directory.updates(&mut 0), [known(1, "pod")], "a new connection gets all");
 
-        assert_eq!((news(&mut directory, Standing::Unknown), directory.address(1)), (vec![], Some("host:1")));
+        assert_eq!(
+            (updates(&mut directory, Standing::Unknown), directory.address(1)),
+            (vec![], Some("host:1"))
+        );
         time::sleep(GRACE).await;
-        assert_eq!((news(&mut directory, Standing::Unknown), directory.address(1)), (vec![], None));
+        assert_eq!((updates(&mut directory, Standing::Unknown), directory.address(1)), (vec![], None));
     }
 }

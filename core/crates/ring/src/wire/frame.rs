@@ -9,7 +9,7 @@ use super::applications::{Announcements, Applied, Apply, Mail};
 /// What one peer sends another, again and again.
 #[derive(Clone, PartialEq, prost::Message)]
 pub(crate) struct Frame {
-    /// The sender, as the ring knows it. A process has another id in each of its lives.
+    /// The sender, as the ring knows it. A process has another id in each of its incarnations.
     #[prost(fixed64, tag = "1")]
     pub from: u64,
     /// Now and then: where the sender can be reached.
@@ -412,9 +412,9 @@ pub(crate) struct Page {
     // Tag 6 is taken: with it, a peer of protocol 4 asks for a slow hand-over.
 }
 
-/// A place among all keys.
+/// A position among all keys.
 #[derive(Clone, PartialEq, prost::Message)]
-pub(crate) struct Place {
+pub(crate) struct KeyPosition {
     #[prost(uint32, tag = "1")]
     pub partition: u32,
     #[prost(bytes = "bytes", tag = "2")]
@@ -429,7 +429,7 @@ pub(crate) struct List {
     #[prost(uint32, tag = "2")]
     pub round: u32,
     #[prost(message, optional, tag = "3")]
-    pub after: Option<Place>,
+    pub after: Option<KeyPosition>,
     #[prost(bytes = "bytes", tag = "4")]
     pub prefix: Bytes,
     #[prost(uint64, tag = "5")]
@@ -448,7 +448,7 @@ pub(crate) struct Listed {
     #[prost(message, repeated, tag = "3")]
     pub records: Vec<Asked>,
     #[prost(message, optional, tag = "4")]
-    pub next: Option<Place>,
+    pub next: Option<KeyPosition>,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]

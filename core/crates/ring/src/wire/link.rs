@@ -220,11 +220,15 @@ fn fault(error: impl std::error::Error + Send + Sync + 'static) -> Status {
 /// Connects to the first address of a host that accepts.
 async fn dial(address: &str) -> Result<TcpStream, Contact> {
     let mut contact = Contact::Vacant;
-    for place in lookup_host(address).await.into_iter().flatten() {
-        match TcpStream::connect(place).await.and_then(|socket| socket.set_nodelay(true).map(|()| socket)) {
+    for socket_address in lookup_host(address).await.into_iter().flatten() {
+        match TcpStream::connect(socket_address)
+            .await
+            .and_then(|socket| socket.set_nodelay(true).map(|()| socket))
+        {
             Ok(socket) => return Ok(socket),
             // "localhost" also has `::1`, which fails in other ways on a machine without IPv6.
-            Err(error) if error.kind() == io::ErrorKind::ConnectionRefused || place.ip().is_loopback() => {}
+            Err(error)
+                if error.kind() == io::ErrorKind::ConnectionRefused || socket_address.ip().is_loopback() => {}
             Err(error) => {
                 tracing::debug!(target: "ponos::ring", address, %error, "a peer cannot be reached");
                 contact = Contact::Unknown;

@@ -26,7 +26,7 @@ impl Outgoing {
     fn introduction(&mut self) -> Frame {
         self.introduced = time::now();
         let (address, known) =
-            (self.shared.settings.address.clone(), self.shared.directory.lock().news(&mut self.told));
+            (self.shared.settings.address.clone(), self.shared.directory.lock().updates(&mut self.told));
         Frame { is_client: address.is_empty(), address, known, ..self.shared.frame(Vec::new()) }
     }
 

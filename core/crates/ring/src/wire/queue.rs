@@ -1,6 +1,6 @@
 //! Messages that wait for a connection, in four classes: heartbeats and votes go first, then requests, then mail, then repair.
 //!
-//! Guarantees: no class takes room from another, and each frame has some of every class that waits. So a heartbeat goes out with the next
+//! Guarantees: no class takes capacity from another, and each frame has some of every class that waits. So a heartbeat goes out with the next
 //! frame, a request waits behind [`MAIL`] and [`REPAIR`] bytes and one more message of each in a frame at most, and repair does not starve.
 
 use std::collections::VecDeque;
@@ -130,8 +130,8 @@ impl Queue {
     fn take<T: From<Message>>(&self) -> Vec<T> {
         let mut state = self.0.lock();
         let mut batch = Vec::with_capacity(state.len());
-        for (class, room) in state.classes.iter_mut().zip([CONTROL, REQUESTS, MAIL, REPAIR]) {
-            fill(&mut batch, room, || class.take());
+        for (class, capacity) in state.classes.iter_mut().zip([CONTROL, REQUESTS, MAIL, REPAIR]) {
+            fill(&mut batch, capacity, || class.take());
         }
         state.is_due = state.len() > 0;
         batch
@@ -179,16 +179,16 @@ impl Batches {
     }
 }
 
-/// Adds messages to those of a frame, until they have `room` bytes or there are no more.
+/// Adds messages to those of a frame, until they have `capacity` bytes or there are no more.
 pub(super) fn fill<T: From<Message>>(
     batch: &mut Vec<T>,
-    mut room: usize,
+    mut capacity: usize,
     mut next: impl FnMut() -> Option<Message>,
 ) {
-    while room > 0
+    while capacity > 0
         && let Some(message) = next()
     {
-        room = room.saturating_sub(size(&message));
+        capacity = capacity.saturating_sub(size(&message));
         batch.push(message.into());
     }
 }

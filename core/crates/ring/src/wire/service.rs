@@ -157,7 +157,7 @@ impl Exchange {
 struct Answers {
     frames: Streaming<Frame>,
     unsent: std::vec::IntoIter<Message>,
-    /// What was sent to which life of the peer: it arrives as long as this connection lasts.
+    /// What was sent to which incarnation of the peer: it arrives as long as this connection lasts.
     answered: (PeerId, Repeats),
     client: Option<Client>,
     shared: Arc<Shared>,

@@ -6,6 +6,6 @@ mod unix;
 mod windows;
 
 #[cfg(unix)]
-pub(crate) use unix::{Alarm, Changes, Guards, Sql, TurnLocks, disk, fork};
+pub(crate) use unix::{Alarm, Changes, Guards, Sql, WriterLocks, disk, fork};
 #[cfg(windows)]
-pub(crate) use windows::{Alarm, Changes, Guards, Sql, TurnLocks, disk, fork};
+pub(crate) use windows::{Alarm, Changes, Guards, Sql, WriterLocks, disk, fork};

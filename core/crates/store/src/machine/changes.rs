@@ -81,14 +81,14 @@ impl Map {
         after: Position,
     ) -> Result<Option<Verdict>> {
         let mut reached = after;
-        let mut is_whole = true;
+        let mut is_complete = true;
         while reached < self.position() {
             let batches = self.batches(tx, following(reached))?;
             if batches.is_empty() {
                 break;
             }
             for batch in batches {
-                is_whole &= follows(&batch, reached);
+                is_complete &= follows(&batch, reached);
                 reached = batch.last();
                 // A bridge repeats the id of the change before it.
                 let change = batch.changes.iter().find(|change| change.id == id && !batch.is_bridge());
@@ -98,7 +98,7 @@ impl Map {
                 }
             }
         }
-        Ok((!is_whole || reached != self.position()).then_some(Verdict::Unknown))
+        Ok((!is_complete || reached != self.position()).then_some(Verdict::Unknown))
     }
 }
 
@@ -112,7 +112,7 @@ fn follows(batch: &Batch, position: Position) -> bool {
         return end == position;
     }
     if position.generation == 0 {
-        return batch.begins_life();
+        return batch.begins_incarnation();
     }
     let first = batch.changes.first().map_or(0, |change| change.revision);
     batch.generation == position.generation && first <= position.revision + 1

@@ -84,18 +84,18 @@ pub enum StreamCommand {
     Purge,
     /// Begins a generation, if the store may have lost events.
     Renew,
-    /// Ends the stream's life. Answers whether it had one.
+    /// Ends the stream's incarnation. Answers whether it had one.
     Destroy,
 }
 
-/// A consumer in one life of a stream.
+/// A consumer in one incarnation of a stream.
 #[derive(Clone, Copy, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Membership {
     /// Its name in the group.
     pub consumer: ConsumerId,
-    /// The first generation of the life; absent for the current one.
-    pub life: Option<u64>,
+    /// The first generation of the incarnation; absent for the current one.
+    pub incarnation: Option<u64>,
 }
 
 /// A change of a group.
@@ -127,7 +127,7 @@ pub enum GroupCommand {
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Joining {
-    /// The consumer is a member in the life that began with this generation.
+    /// The consumer is a member in the incarnation that began with this generation.
     Member(u64),
     /// The group has these other settings.
     Other(Box<Settings>),
@@ -217,11 +217,11 @@ impl Command {
 
     /// Whether a store that is nearly full refuses it. The others finish or delete work, so that the store can drain.
     #[must_use]
-    pub fn needs_room(&self) -> bool {
+    pub fn needs_storage(&self) -> bool {
         match self {
             Self::Map(_, request, _) => grows(&request.write),
             Self::Stream(_, command) => matches!(command, StreamCommand::Publish(..)),
-            Self::Pool(_, command) => command.needs_room(),
+            Self::Pool(_, command) => command.needs_storage(),
             Self::Step(step, _) => step.settle.is_none() && step.pool.is_none(),
             Self::Import(_, _, command) => matches!(command, ImportCommand::Stage(_)),
             Self::Group(..)

@@ -63,12 +63,12 @@ impl Map {
 
     /// An entry with its whole value, expired or not.
     pub(super) fn entry(&self, tx: &Transaction<'_>, key: &str) -> Result<Option<Entry>> {
-        self.stored(tx, key)?.map(|stored| self.whole(tx, key, stored)).transpose()
+        self.stored(tx, key)?.map(|stored| self.assemble(tx, key, stored)).transpose()
     }
 
-    pub(super) fn whole(&self, tx: &Transaction<'_>, key: &str, stored: Stored) -> Result<Entry> {
+    pub(super) fn assemble(&self, tx: &Transaction<'_>, key: &str, stored: Stored) -> Result<Entry> {
         match stored {
-            Stored::Whole(entry) => Ok(entry),
+            Stored::Inline(entry) => Ok(entry),
             Stored::Long(entry, Segments { count, .. }) => {
                 let segments: Result<Vec<_>> =
                     (1..=count).map(|number| self.segment(tx, key, number)).collect();
@@ -99,7 +99,7 @@ impl Map {
                 tx.delete(self.tables[SEGMENTS], &segment_name(key.as_bytes(), number));
             }
         }
-        if let Some(Stored::Whole(entry) | Stored::Long(entry, _)) = &mut new {
+        if let Some(Stored::Inline(entry) | Stored::Long(entry, _)) = &mut new {
             entry.revision = revision;
         }
         self.head.keys = (self.head.keys + u64::from(new.is_some())).saturating_sub(had_entry.into());
@@ -117,16 +117,16 @@ impl Map {
     ) -> Result<Option<Stored>> {
         Ok(Some(match (effect, old) {
             (Effect::Put { value, shape, deadline, .. }, _) => {
-                Stored::Whole(Entry { value: value.clone(), revision: 0, expires: *deadline, shape: *shape })
+                Stored::Inline(Entry { value: value.clone(), revision: 0, expires: *deadline, shape: *shape })
             }
             (Effect::Touch { deadline, .. }, Some(mut stored)) => {
-                let (Stored::Whole(entry) | Stored::Long(entry, _)) = &mut stored;
+                let (Stored::Inline(entry) | Stored::Long(entry, _)) = &mut stored;
                 entry.expires = *deadline;
                 stored
             }
             (Effect::Remove { items, .. }, Some(stored)) => {
-                let entry = self.whole(tx, key, stored)?;
-                Stored::Whole(Entry { value: items::without(&entry.value, items), ..entry })
+                let entry = self.assemble(tx, key, stored)?;
+                Stored::Inline(Entry { value: items::without(&entry.value, items), ..entry })
             }
             (Effect::Append { items, .. }, Some(stored)) => self.append(tx, key, stored, items)?,
             _ => return Ok(None),
@@ -136,10 +136,10 @@ impl Map {
     fn append(&self, tx: &mut Transaction<'_>, key: &str, stored: Stored, more: &Bytes) -> Result<Stored> {
         let table = self.tables[SEGMENTS];
         let (entry, mut segments) = match stored {
-            Stored::Whole(entry) if entry.shape != Shape::List || entry.value.len() < SEGMENT => {
-                return Ok(Stored::Whole(Entry { value: items::concat(&entry.value, more), ..entry }));
+            Stored::Inline(entry) if entry.shape != Shape::List || entry.value.len() < SEGMENT => {
+                return Ok(Stored::Inline(Entry { value: items::concat(&entry.value, more), ..entry }));
             }
-            Stored::Whole(mut entry) => {
+            Stored::Inline(mut entry) => {
                 let segments = Segments { count: 1, bytes: entry.value.len() as u32 };
                 tx.put(table, &segment_name(key.as_bytes(), 1), std::mem::take(&mut entry.value));
                 (entry, segments)
@@ -191,7 +191,7 @@ impl Map {
         );
         let entries = rows.into_iter().map(|(key, stored)| {
             let key = key?;
-            let entry = self.whole(tx, &key, stored?)?;
+            let entry = self.assemble(tx, &key, stored?)?;
             Ok((key, entry))
         });
         Ok((entries.collect::<Result<_>>()?, next))

@@ -157,7 +157,7 @@ impl Output<'_> {
         let head = stream.head;
         let latest = stream.batch_at(tx, head.last)?.map_or(head.window, |batch| batch.head.at);
         let position = [head.generation, head.last, head.total_bytes, stream.first(), head.trimmed_bytes];
-        let rest = [head.window, head.total_bytes, latest, head.life, NO_RUN, latest];
+        let rest = [head.window, head.total_bytes, latest, head.incarnation, NO_RUN, latest];
         let numbers = position.into_iter().chain(rest).flat_map(u64::to_be_bytes);
         let fields = PolicyRow::find(tx, self.object, stream.identity()).record.head_fields();
         self.add("i", [Bytes::new(), numbers.chain(stream.codec.bytes()).chain(fields).collect()]);
@@ -180,7 +180,7 @@ impl Output<'_> {
         for (key, mut value) in rows {
             match table {
                 log::BATCHES => {
-                    let id = format!("{}-{}", stream.head.life, u64_at(&key, 0).unwrap_or(0));
+                    let id = format!("{}-{}", stream.head.incarnation, u64_at(&key, 0).unwrap_or(0));
                     let events = value.split_off(HEAD.min(value.len()));
                     self.add("log", [id.into(), value, events]);
                 }

@@ -140,7 +140,8 @@ fn stream_commands() -> Vec<Command> {
             has_lease: true,
         })
     };
-    let ask = |consumer, request| group(GroupCommand::Request(Membership { consumer, life: None }, request));
+    let ask =
+        |consumer, request| group(GroupCommand::Request(Membership { consumer, incarnation: None }, request));
     let late =
         Publish { items: [Item { dedup: "id".into(), delay: 9, ..item(9) }].into(), ..Publish::default() };
     let back = Settling { back: vec![(2, 0)], errors: vec![(2, "failed".into())], ..Settling::default() };
@@ -173,9 +174,9 @@ fn stream_commands() -> Vec<Command> {
         ),
         Command::Step(Box::new(step.clone()), LIMITS),
         Command::Step(Box::new(step), LIMITS),
-        ask(1, group::Request::Settle { parts: vec![back], whole: true }),
+        ask(1, group::Request::Settle { parts: vec![back], is_atomic: true }),
         ask(2, group::Request::Take(vec![Taking { again: vec![2], ..Taking::at(0, 4) }])),
-        group(GroupCommand::Renew(Membership { consumer: 2, life: None })),
+        group(GroupCommand::Renew(Membership { consumer: 2, incarnation: None })),
         stream(StreamCommand::Publish(
             Publish { retry_after: Some(EventId::default()), ..request([7]) },
             keep,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use ponos_model::error::{Error, Result};
-use ponos_model::stream::group::{self, ConsumerId, Control, Edit, Group, Lane, Part, Request};
+use ponos_model::stream::group::{self, ConsumerId, Control, Edit, Group, Part, Partition, Request};
 use ponos_model::stream::record::EventId;
 use ponos_model::stream::rotation::Taken;
 use ponos_model::stream::settings::{Settings, Start};
@@ -13,7 +13,7 @@ use super::command::{Answer, GroupCommand, Joining, Membership};
 use super::log::{BEATS, GROUPS, Stream};
 use crate::notice::Event;
 use crate::object::Object;
-use crate::records::group::{self as records, EDITED, FORMER, LIFE, PAUSED, SAMPLES, SETTINGS};
+use crate::records::group::{self as records, EDITED, FORMER, INCARNATION, PAUSED, SAMPLES, SETTINGS};
 use crate::records::u64_at;
 use crate::rows::{Key, Range, Table, end_of_prefix};
 use crate::transaction::{Limit, Transaction};
@@ -33,7 +33,7 @@ pub(super) fn apply(
                     tx,
                     object,
                     name,
-                    Membership { consumer: *consumer, life: None },
+                    Membership { consumer: *consumer, incarnation: None },
                     &Request::Join { beat },
                 )?;
             }
@@ -64,10 +64,15 @@ impl<'a> Rows<'a> {
         Self { fields: stream.tables[GROUPS], beats: stream.tables[BEATS], name }
     }
 
-    /// The rows of a member's group; none if its stream has begun another life.
-    fn of_member(tx: &Transaction<'_>, object: &Object, name: &'a str, life: Option<u64>) -> Result<Self> {
-        let stream =
-            Stream::find(tx, object)?.filter(|stream| life.is_none_or(|life| life == stream.head.life));
+    /// The rows of a member's group; none if its stream has begun another incarnation.
+    fn of_member(
+        tx: &Transaction<'_>,
+        object: &Object,
+        name: &'a str,
+        incarnation: Option<u64>,
+    ) -> Result<Self> {
+        let stream = Stream::find(tx, object)?
+            .filter(|stream| incarnation.is_none_or(|incarnation| incarnation == stream.head.incarnation));
         Ok(Self::of(&stream.unwrap_or_default(), name))
     }
 
@@ -100,7 +105,7 @@ impl<'a> Rows<'a> {
         rows.iter().filter_map(|(consumer, beat)| u64_at(consumer, 0).zip(u64_at(beat, 0))).collect()
     }
 
-    /// Whether several consumers take from one lane.
+    /// Whether several consumers take from one partition.
     fn has_rotation(&self, tx: &Transaction<'_>) -> bool {
         let prefix = self.key(&[]);
         let members = tx.page(self.beats, Range::between(&prefix, &end_of_prefix(&prefix)), Limit::rows(2));
@@ -128,27 +133,29 @@ impl<'a> Rows<'a> {
         consumer: ConsumerId,
         request: &Request,
     ) -> Result<Option<Group>> {
-        let (lanes, needs_others): (Vec<_>, _) = match request {
+        let (partitions, needs_others): (Vec<_>, _) = match request {
             Request::Leave | Request::Evict(..) => return self.load(tx),
             Request::Join { .. } | Request::Lease(_) | Request::Drain | Request::Report(_) => {
                 (Vec::new(), false)
             }
-            Request::Take(takings) => (takings.iter().map(|taking| taking.lane).collect(), false),
-            Request::Settle { parts, .. } => (parts.iter().map(|part| part.lane).collect(), false),
-            Request::Claim(lane) => (vec![*lane], true),
-            Request::Release(lane) => (vec![*lane], false),
+            Request::Take(takings) => (takings.iter().map(|taking| taking.partition).collect(), false),
+            Request::Settle { parts, .. } => (parts.iter().map(|part| part.partition).collect(), false),
+            Request::Claim(partition) => (vec![*partition], true),
+            Request::Release(partition) => (vec![*partition], false),
         };
         let Some(settings) = self.get(tx, SETTINGS) else { return Ok(None) };
-        let lanes = self.load_lanes(tx, &lanes)?;
+        let partitions = self.load_partitions(tx, &partitions)?;
         // Taking drops the notes about events that nobody holds any more.
-        let has_notes = lanes.iter().any(|lane| !lane.crashes.is_empty() || !lane.failures.0.is_empty());
+        let has_notes = partitions
+            .iter()
+            .any(|partition| !partition.crashes.is_empty() || !partition.failures.0.is_empty());
         let wanted =
             if needs_others || has_notes { "m".to_owned() } else { records::field(Part::Member(consumer)) };
         let mut members = BTreeMap::new();
         for (rest, row) in tx.with_prefix(self.fields, &self.key(wanted.as_bytes())) {
             members.insert(records::id(&rest).unwrap_or(consumer), records::decode_member(&row)?);
         }
-        let group = Group::from_parts(lanes, members, records::is_ordered(&settings));
+        let group = Group::from_parts(partitions, members, records::is_ordered(&settings));
         let is_paused =
             matches!(request, Request::Take(_)) && self.get(tx, PAUSED).is_some_and(|flag| flag == "1");
         Ok(Some(if is_paused {
@@ -158,16 +165,16 @@ impl<'a> Rows<'a> {
         }))
     }
 
-    /// These lanes in their places, with empty ones between them.
-    fn load_lanes(&self, tx: &Transaction<'_>, wanted: &[group::LaneId]) -> Result<Vec<Lane>> {
-        let mut lanes = Vec::new();
+    /// These partitions in their places, with empty ones between them.
+    fn load_partitions(&self, tx: &Transaction<'_>, wanted: &[group::PartitionId]) -> Result<Vec<Partition>> {
+        let mut partitions = Vec::new();
         for &id in wanted {
-            if let Some(row) = self.get(tx, &records::field(Part::Lane(id))) {
-                lanes.resize_with(lanes.len().max(usize::from(id) + 1), Lane::default);
-                lanes[usize::from(id)] = records::decode_lane(&row)?;
+            if let Some(row) = self.get(tx, &records::field(Part::Partition(id))) {
+                partitions.resize_with(partitions.len().max(usize::from(id) + 1), Partition::default);
+                partitions[usize::from(id)] = records::decode_partition(&row)?;
             }
         }
-        Ok(lanes)
+        Ok(partitions)
     }
 
     /// Stores these parts, or deletes those that the group lacks.
@@ -202,8 +209,8 @@ impl<'a> Rows<'a> {
 }
 
 fn all_parts(group: &Group) -> Vec<Part> {
-    let lanes = (0..).take(group.lanes().len()).map(Part::Lane);
-    lanes.chain(group.members().keys().copied().map(Part::Member)).collect()
+    let partitions = (0..).take(group.partitions().len()).map(Part::Partition);
+    partitions.chain(group.members().keys().copied().map(Part::Member)).collect()
 }
 
 /// The names of a stream's groups.
@@ -239,7 +246,7 @@ fn found(
     if let Some(text) = Rows::of(&stream, name).get(tx, SETTINGS) {
         let theirs = records::decode_settings(name, &text)?;
         return Ok(if theirs == *wanted {
-            Joining::Member(stream.head.life)
+            Joining::Member(stream.head.incarnation)
         } else {
             Joining::Other(theirs.into())
         });
@@ -255,7 +262,7 @@ fn found(
             stream.lineage(tx).common(id).ok_or_else(ended)?.seq
         }
     };
-    let group = Group::new(after.max(stream.head.trimmed), wanted.lanes());
+    let group = Group::new(after.max(stream.head.trimmed), wanted.partitions());
     if !stream.exists() {
         policy.record.note_write(0, tx.now);
     }
@@ -265,9 +272,9 @@ fn found(
     policy.save(tx, object, stream.identity());
     let rows = Rows::of(&stream, name);
     rows.put(tx, SETTINGS, wanted.write());
-    rows.put(tx, LIFE, stream.head.life.to_string());
+    rows.put(tx, INCARNATION, stream.head.incarnation.to_string());
     rows.save(tx, &group, all_parts(&group));
-    Ok(Joining::Member(stream.head.life))
+    Ok(Joining::Member(stream.head.incarnation))
 }
 
 pub(super) fn request(
@@ -277,7 +284,7 @@ pub(super) fn request(
     member: Membership,
     request: &Request,
 ) -> Result<group::Answer> {
-    let rows = Rows::of_member(tx, object, name, member.life)?;
+    let rows = Rows::of_member(tx, object, name, member.incarnation)?;
     let answer = rows.request(tx, member.consumer, request)?;
     if let Some(seq) =
         request.taken_up_to().filter(|_| answer == group::Answer::Done && rows.has_rotation(tx))
@@ -297,7 +304,7 @@ fn renew(
     name: &str,
     member: Membership,
 ) -> Result<Option<Vec<(ConsumerId, u64)>>> {
-    let rows = Rows::of_member(tx, object, name, member.life)?;
+    let rows = Rows::of_member(tx, object, name, member.incarnation)?;
     let mut beats = rows.beats(tx);
     let Some((_, beat)) = beats.iter_mut().find(|(consumer, _)| *consumer == member.consumer) else {
         return Ok(None);
@@ -346,7 +353,12 @@ pub fn list(tx: &Transaction<'_>, object: &Object) -> Result<Vec<(String, Group)
     all(tx, &Stream::or_empty(tx, object)?)
 }
 
-/// One group. With `life`, only if the stream is in the life that began with this generation.
-pub fn find(tx: &Transaction<'_>, object: &Object, name: &str, life: Option<u64>) -> Result<Option<Group>> {
-    Rows::of_member(tx, object, name, life)?.load(tx)
+/// One group. With `incarnation`, only if the stream is in the incarnation that began with this generation.
+pub fn find(
+    tx: &Transaction<'_>,
+    object: &Object,
+    name: &str,
+    incarnation: Option<u64>,
+) -> Result<Option<Group>> {
+    Rows::of_member(tx, object, name, incarnation)?.load(tx)
 }

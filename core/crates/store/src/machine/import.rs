@@ -210,10 +210,10 @@ fn stage_stream_head(stream: &mut Stream, name: &str, head: &Bytes) -> Result<()
     }
     let codec = format::read_codec(head, batch::STREAM_HEAD).map_err(|why| why.error("the stream"))?;
     stream.codec = codec.into();
-    let [generation, last, total_bytes, first, _, window, _, _, life] =
+    let [generation, last, total_bytes, first, _, window, _, _, incarnation] =
         std::array::from_fn(|index| u64_at(head, 8 * index).unwrap_or(0));
     let trimmed = first.saturating_sub(1).min(last);
-    stream.head = log::Head { generation, life, last, trimmed, total_bytes, window, ..stream.head };
+    stream.head = log::Head { generation, incarnation, last, trimmed, total_bytes, window, ..stream.head };
     Ok(())
 }
 
@@ -263,7 +263,10 @@ fn commit_stream(tx: &mut Transaction<'_>, mut stream: Stream, object: &Object) 
     stream.head.trimmed_bytes = stream.bytes_before(tx, stream.first())?;
     for name in group::names(tx, &stream) {
         let rows = Rows::of(&stream, &name);
-        if rows.get(tx, records::group::LIFE).is_none_or(|life| life != stream.head.life.to_string()) {
+        if rows
+            .get(tx, records::group::INCARNATION)
+            .is_none_or(|incarnation| incarnation != stream.head.incarnation.to_string())
+        {
             rows.delete(tx);
         }
         // Its consumers are on the other engine, so what they hold waits for those of this one.

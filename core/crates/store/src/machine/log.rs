@@ -40,14 +40,14 @@ numbers! {
     /// The head of a stream.
     struct Head {
         generation,
-        /// The first generation of its life.
-        life,
+        /// The first generation of its incarnation.
+        incarnation,
         /// The store's run at the last write.
         run,
         /// The number of the last event, and of the last one that is trimmed.
         last,
         trimmed,
-        /// The bytes of all events of its life, and of those that are trimmed.
+        /// The bytes of all events of its incarnation, and of those that are trimmed.
         total_bytes,
         trimmed_bytes,
         /// When this window of ids began, and how many it has.
@@ -129,12 +129,12 @@ impl Stream {
         self.head.total_bytes.saturating_sub(self.head.trimmed_bytes)
     }
 
-    /// Begins a life if the stream has none, or a generation if the store may have lost events. The caller saves the stream.
+    /// Begins an incarnation if the stream has none, or a generation if the store may have lost events. The caller saves the stream.
     pub(super) fn begin(&mut self, tx: &mut Transaction<'_>, object: &Object) {
         if !self.exists() {
             *self = Self::create(tx, object);
             self.head.generation = catalog::new_generation(tx);
-            self.head.life = self.head.generation;
+            self.head.incarnation = self.head.generation;
             self.head.window = tx.now;
         } else if self.head.run == tx.run {
             return;
@@ -161,7 +161,7 @@ impl Stream {
         Ok(Some(Packed { head, last, row }))
     }
 
-    /// The bytes of all events of its life before this one.
+    /// The bytes of all events of its incarnation before this one.
     pub(super) fn bytes_before(&self, tx: &Transaction<'_>, seq: u64) -> Result<u64> {
         let Some(batch) = self.batch_at(tx, seq)? else { return Ok(self.head.total_bytes) };
         let earlier = batch.sizes().take_while(|(each, _)| *each < seq);

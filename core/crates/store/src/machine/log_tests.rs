@@ -200,7 +200,7 @@ fn what_was_removed_leaves_its_number() {
 }
 
 #[test]
-fn a_new_life_has_a_higher_generation_even_if_the_clock_goes_back() {
+fn a_new_incarnation_has_a_higher_generation_even_if_the_clock_goes_back() {
     let mut log = Machine::new();
     assert!(!log.change::<bool>(StreamCommand::Destroy, 100));
     plain(&mut log, &request([1]), 100);

@@ -159,7 +159,7 @@ fn decide_op(tx: &Transaction<'_>, map: &Map, key: &Key, op: &Op, mut context: C
             context.max_value = context.max_value.saturating_sub(segments.bytes as usize);
             Some(entry)
         }
-        (stored, _) => stored.map(|stored| map.whole(tx, key, stored)).transpose()?,
+        (stored, _) => stored.map(|stored| map.assemble(tx, key, stored)).transpose()?,
     };
     Ok(op::eval(key, op, current.as_ref(), context))
 }

@@ -105,8 +105,8 @@ pub(super) fn publish_committed(
 ) -> Result<()> {
     let (stream, policy) = Stream::for_writing(tx, object)?;
     // No client has the stream open that would set it.
-    if let Some(life) = policy.record.policy.shortest_life_ms() {
-        let at = alarm::time_for(tx.now + life, tx.now);
+    if let Some(incarnation) = policy.record.policy.shortest_ttl_ms() {
+        let at = alarm::time_for(tx.now + incarnation, tx.now);
         alarms::add(tx, &Alarm { at, object: object.clone() });
     }
     Writer { tx, object, stream, policy, is_floor_exact: false }.publish(&[item], fallback).map(drop)
@@ -157,7 +157,7 @@ impl Writer<'_, '_> {
 
     fn publish(&mut self, items: &[Item], fallback: &Retention) -> Result<Verdict> {
         self.stream.begin(self.tx, self.object);
-        self.turn_window();
+        self.rotate_window();
         let mut records = Vec::with_capacity(items.len());
         self.note_write(self.tx.now);
         let fates = items.iter().map(|item| self.accept(item, &mut records)).collect();
@@ -256,7 +256,7 @@ impl Writer<'_, '_> {
     }
 
     /// Forgets the ids of the window before, if this one is over.
-    fn turn_window(&mut self) {
+    fn rotate_window(&mut self) {
         let stream = &mut self.stream;
         let age = self.tx.now.saturating_sub(stream.head.window);
         if age < DEDUP_WINDOW && stream.head.seen < DEDUP_IDS as u64 {

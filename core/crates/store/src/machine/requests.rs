@@ -299,7 +299,7 @@ fn publish_event(tx: &mut Transaction<'_>, number: u64, request: &Request) -> Re
     };
     let stored = policy.record.policy;
     let wanted = if request.has("packed") {
-        // The handle has stored its settings when it was opened. They count again if the stream has begun another life.
+        // The handle has stored its settings when it was opened. They count again if the stream has begun another incarnation.
         stored.or(request.policy()?)
     } else {
         Policy {

@@ -30,7 +30,7 @@ fn is_retry(step: &Step) -> bool {
 fn apply_parts(tx: &mut Transaction<'_>, step: &Step, limits: MapLimits) -> Result<Outcome> {
     if let Some(settle) = &step.settle {
         let stream = Object::new(&step.scope, Kind::Stream, &settle.stream, "");
-        let member = Membership { consumer: settle.consumer, life: None };
+        let member = Membership { consumer: settle.consumer, incarnation: None };
         match group::request(tx, &stream, &settle.group, member, &Request::ack(settle.event))? {
             Answer::Done => {}
             refusal => return Ok(Outcome::GroupRefuses(refusal)),

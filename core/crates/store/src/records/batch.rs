@@ -32,7 +32,7 @@ pub struct Head {
     pub first: EventId,
     /// When it was appended.
     pub at: u64,
-    /// The bytes of all earlier events in the stream's life.
+    /// The bytes of all earlier events in the stream's incarnation.
     pub before: u64,
     /// The number of its events.
     pub count: u32,
@@ -81,7 +81,7 @@ pub fn is_head(message: &Bytes) -> bool {
     message.len() == HEAD && message[0] == b'e'
 }
 
-/// The history of a stream's life, up to its last event.
+/// The history of a stream's incarnation, up to its last event.
 pub fn lineage(bytes: &Bytes, last: u64) -> Lineage {
     let begins = |begins: &[u8]| Some(EventId { generation: u64_at(begins, 0)?, seq: u64_at(begins, 8)? });
     Lineage::new(bytes.chunks_exact(16).filter_map(begins).collect(), last)

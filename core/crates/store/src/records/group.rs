@@ -1,7 +1,7 @@
 //! The stored fields of a consumer group.
 //!
-//! A part begins with a version of eight bytes, which only Redis compares. A lane is `cursor u64, owner u64, number u32`, and for
-//! each event that waits `number u64, count u32, due u64`. A member is `lanes u16`, and for each `lane u16, runs u32`, and for each
+//! A part begins with a version of eight bytes, which only Redis compares. A partition is `cursor u64, owner u64, number u32`, and for
+//! each event that waits `number u64, count u32, due u64`. A member is `partitions u16`, and for each `partition u16, runs u32`, and for each
 //! run `first u64, last u64, count u32, since u64`. Extension fields may follow both. All numbers are big-endian.
 
 use std::collections::BTreeMap;
@@ -11,8 +11,10 @@ use ponos_model::error::{Error, Result};
 use ponos_model::format;
 use ponos_model::stream::crashes::Crashes;
 use ponos_model::stream::failures::Failures;
-use ponos_model::stream::group::{Activity, ConsumerId, Control, Group, Lane, LaneId, Member, Part, Waiting};
-use ponos_model::stream::ranges::{Held, Ranges};
+use ponos_model::stream::group::{
+    Activity, ConsumerId, Control, Group, Member, Part, Partition, PartitionId, Waiting,
+};
+use ponos_model::stream::ranges::{InFlight, Ranges};
 use ponos_model::stream::settings::Settings;
 
 use super::{corrupt, u32_at, u64_at};
@@ -27,10 +29,10 @@ pub const PAUSED: &str = "p";
 pub const SAMPLES: &str = "h";
 /// The field with the version of the last edit.
 pub const EDITED: &str = "e";
-/// The field with the first generation of its stream's life, in decimal digits.
-pub const LIFE: &str = "g";
+/// The field with the first generation of its stream's incarnation, in decimal digits.
+pub const INCARNATION: &str = "g";
 
-/// The tag of a lane's field with `number u64, count u32, rank u8` for each event that was in a crash.
+/// The tag of a partition's field with `number u64, count u32, rank u8` for each event that was in a crash.
 const CRASHES: u8 = 16;
 /// The tag of a member's field with the length of its lease, a `u64`.
 const LEASE: u8 = 17;
@@ -38,13 +40,13 @@ const LEASE: u8 = 17;
 const LEAVING: u8 = 18;
 /// The tag of a member's field with its activity: nine `u64`, its pid as a `u32`, and its host.
 const ACTIVITY: u8 = 19;
-/// The tag of a lane's field with `length u32, text, number u32`, and that many events as `u64`, for each error.
+/// The tag of a partition's field with `length u32, text, number u32`, and that many events as `u64`, for each error.
 const FAILURES: u8 = 20;
 
 /// The field of a part.
 pub fn field(part: Part) -> String {
     match part {
-        Part::Lane(lane) => format!("l{lane}"),
+        Part::Partition(partition) => format!("l{partition}"),
         Part::Member(consumer) => format!("m{}", name(consumer)),
     }
 }
@@ -63,13 +65,15 @@ pub fn id(name: &[u8]) -> Option<ConsumerId> {
 pub fn part_of(field: &[u8]) -> Result<Option<Part>> {
     let parted = str::from_utf8(field).ok().and_then(|field| field.split_at_checked(1));
     Ok(match parted.ok_or_else(|| corrupt("a field of a group"))? {
-        ("l", lane) => Some(Part::Lane(lane.parse().map_err(|_| corrupt("a lane of a group"))?)),
+        ("l", partition) => {
+            Some(Part::Partition(partition.parse().map_err(|_| corrupt("a lane of a group"))?))
+        }
         ("m", name) => Some(Part::Member(id(name.as_bytes()).ok_or_else(|| corrupt("a member of a group"))?)),
         _ => None,
     })
 }
 
-/// Whether the lanes of a group with these settings have owners.
+/// Whether the partitions of a group with these settings have owners.
 #[must_use]
 pub fn is_ordered(settings: &[u8]) -> bool {
     !settings.split(|byte| *byte == b'\n').any(|line| line == b"order none")
@@ -90,11 +94,11 @@ pub fn decode(
     beats: impl Iterator<Item = (ConsumerId, u64)>,
     is_ordered: bool,
 ) -> Result<Group> {
-    let mut lanes = BTreeMap::new();
+    let mut partitions = BTreeMap::new();
     let mut members = BTreeMap::new();
     for (field, value) in fields {
         match part_of(field)? {
-            Some(Part::Lane(lane)) => drop(lanes.insert(lane, decode_lane(value)?)),
+            Some(Part::Partition(partition)) => drop(partitions.insert(partition, decode_partition(value)?)),
             Some(Part::Member(consumer)) => drop(members.insert(consumer, decode_member(value)?)),
             None => {}
         }
@@ -104,15 +108,18 @@ pub fn decode(
             member.beat = beat;
         }
     }
-    if (0..).zip(lanes.keys()).any(|(wanted, lane): (LaneId, _)| wanted != *lane) || lanes.is_empty() {
+    if (0..).zip(partitions.keys()).any(|(wanted, partition): (PartitionId, _)| wanted != *partition)
+        || partitions.is_empty()
+    {
         return Err(corrupt("a group lacks a lane"));
     }
-    Ok(Group::from_parts(lanes.into_values().collect(), members, is_ordered).with_control(control(fields)))
+    Ok(Group::from_parts(partitions.into_values().collect(), members, is_ordered)
+        .with_control(control(fields)))
 }
 
-/// Reads a lane.
-pub fn decode_lane(value: &[u8]) -> Result<Lane> {
-    Reader::behind_version(value)?.lane()
+/// Reads a partition.
+pub fn decode_partition(value: &[u8]) -> Result<Partition> {
+    Reader::behind_version(value)?.partition()
 }
 
 /// Reads a member, without its heartbeat.
@@ -125,7 +132,9 @@ pub fn decode_member(value: &[u8]) -> Result<Member> {
 pub fn encode_part(group: &Group, part: Part, version: [u8; 8]) -> Option<Vec<u8>> {
     let mut out = version.to_vec();
     match part {
-        Part::Lane(lane) => write_lane(group.lanes().get(usize::from(lane))?, &mut out),
+        Part::Partition(partition) => {
+            write_partition(group.partitions().get(usize::from(partition))?, &mut out)
+        }
         Part::Member(consumer) => write_member(group.members().get(&consumer)?, &mut out),
     }
     Some(out)
@@ -151,24 +160,24 @@ fn control(fields: &[(Bytes, Bytes)]) -> Control {
     control
 }
 
-fn write_lane(lane: &Lane, out: &mut Vec<u8>) {
-    out.put_u64(lane.cursor);
-    out.put_u64(lane.owner.unwrap_or(0));
-    out.put_u32(u32::try_from(lane.waiting.len()).unwrap_or(u32::MAX));
-    for (seq, waiting) in &lane.waiting {
+fn write_partition(partition: &Partition, out: &mut Vec<u8>) {
+    out.put_u64(partition.cursor);
+    out.put_u64(partition.owner.unwrap_or(0));
+    out.put_u32(u32::try_from(partition.waiting.len()).unwrap_or(u32::MAX));
+    for (seq, waiting) in &partition.waiting {
         out.put_u64(*seq);
         out.put_u32(waiting.count);
         out.put_u64(waiting.due);
     }
     let mut field = Vec::new();
-    for (seq, crashes) in &lane.crashes {
+    for (seq, crashes) in &partition.crashes {
         field.put_u64(*seq);
         field.put_u32(crashes.count);
         field.put_u8(crashes.rank);
     }
     write_field(CRASHES, &field, out);
     field.clear();
-    for (text, events) in &lane.failures.0 {
+    for (text, events) in &partition.failures.0 {
         field.put_u32(text.len() as u32);
         field.put_slice(text.as_bytes());
         field.put_u32(events.len() as u32);
@@ -186,15 +195,15 @@ fn write_field(tag: u8, value: &[u8], out: &mut Vec<u8>) {
 }
 
 fn write_member(member: &Member, out: &mut Vec<u8>) {
-    out.put_u16(u16::try_from(member.held.len()).unwrap_or(u16::MAX));
-    for (lane, spans) in &member.held {
-        out.put_u16(*lane);
+    out.put_u16(u16::try_from(member.in_flight.len()).unwrap_or(u16::MAX));
+    for (partition, spans) in &member.in_flight {
+        out.put_u16(*partition);
         out.put_u32(u32::try_from(spans.runs().count()).unwrap_or(u32::MAX));
-        for (first, last, held) in spans.runs() {
+        for (first, last, in_flight) in spans.runs() {
             out.put_u64(first);
             out.put_u64(last);
-            out.put_u32(held.count);
-            out.put_u64(held.since);
+            out.put_u32(in_flight.count);
+            out.put_u64(in_flight.since);
         }
     }
     if member.is_leaving {
@@ -257,7 +266,7 @@ impl<'a> Reader<'a> {
         Ok(number)
     }
 
-    fn lane(&mut self) -> Result<Lane> {
+    fn partition(&mut self) -> Result<Partition> {
         let (cursor, owner, count) = (self.u64()?, self.u64()?, self.u32()?);
         let mut waiting = BTreeMap::new();
         for _ in 0..count {
@@ -270,7 +279,7 @@ impl<'a> Reader<'a> {
             crashes.insert(field.u64()?, Crashes { count: field.u32()?, rank: field.u8()? });
         }
         let failures = self.field(FAILURES)?.failures().unwrap_or_default();
-        Ok(Lane { cursor, owner: Some(owner).filter(|owner| *owner != 0), waiting, crashes, failures })
+        Ok(Partition { cursor, owner: Some(owner).filter(|owner| *owner != 0), waiting, crashes, failures })
     }
 
     fn failures(&mut self) -> Result<Failures> {
@@ -305,7 +314,7 @@ impl<'a> Reader<'a> {
     fn member(&mut self) -> Result<Member> {
         let mut member = Member::default();
         for _ in 0..self.u16()? {
-            let (lane, runs) = (self.u16()?, self.u32()?);
+            let (partition, runs) = (self.u16()?, self.u32()?);
             let mut spans = Ranges::default();
             let mut behind = 0;
             for _ in 0..runs {
@@ -314,9 +323,9 @@ impl<'a> Reader<'a> {
                     return Err(corrupt("a member holds an event twice"));
                 }
                 behind = last;
-                spans.insert(first, last, Held { count: self.u32()?, since: self.u64()? });
+                spans.insert(first, last, InFlight { count: self.u32()?, since: self.u64()? });
             }
-            member.held.insert(lane, spans);
+            member.in_flight.insert(partition, spans);
         }
         member.lease = self.field(LEASE)?.u64().ok().map(|lease| lease.min(u32::MAX.into()));
         member.is_leaving = self.field(LEAVING)?.u8().is_ok();

@@ -245,7 +245,7 @@ const HEAD_NUMBERS: usize = 40;
 #[derive(Debug)]
 pub enum Stored {
     /// With its value.
-    Whole(Entry),
+    Inline(Entry),
     /// A list without its items, which are in segments.
     Long(Entry, Segments),
 }
@@ -263,12 +263,12 @@ impl Stored {
     /// Its bytes.
     #[must_use]
     pub fn encode(&self) -> Bytes {
-        let (Self::Whole(entry) | Self::Long(entry, _)) = self;
+        let (Self::Inline(entry) | Self::Long(entry, _)) = self;
         let mut out = Vec::with_capacity(ENTRY_HEAD + entry.value.len());
         out.put_u64(entry.revision);
         out.put_u64(entry.expires.map_or(0, Deadline::get));
         match self {
-            Self::Whole(_) => {
+            Self::Inline(_) => {
                 out.put_u8(entry.shape as u8);
                 out.put_slice(&entry.value);
             }
@@ -305,7 +305,7 @@ pub fn decode_entry(bytes: &Bytes) -> Result<Stored> {
     let known = Shape::from_u8(shape % LONG).ok_or_else(|| corrupt("a value has an unknown shape"))?;
     let entry = |value| Entry { revision, expires: deadline, shape: known, value };
     if shape < LONG {
-        return Ok(Stored::Whole(entry(bytes.slice(reader.at..))));
+        return Ok(Stored::Inline(entry(bytes.slice(reader.at..))));
     }
     let segments = reader.u32()?;
     if segments > MOST_SEGMENTS {
@@ -359,16 +359,16 @@ mod tests {
 
     #[test]
     fn torn_and_foreign_messages_are_errors() {
-        let whole = message();
-        for cut in 0..whole.len() {
-            assert!(decode_message(&whole.slice(..cut), Keep::Values).is_err(), "{cut}");
+        let assemble = message();
+        for cut in 0..assemble.len() {
+            assert!(decode_message(&assemble.slice(..cut), Keep::Values).is_err(), "{cut}");
         }
-        for at in 0..whole.len() {
-            let mut bent = whole.to_vec();
+        for at in 0..assemble.len() {
+            let mut bent = assemble.to_vec();
             bent[at] ^= 0xff;
             drop(decode_message(&bent.into(), Keep::Message));
         }
-        assert!(decode_message(&[&whole[..], b"x"].concat().into(), Keep::Values).is_err());
+        assert!(decode_message(&[&assemble[..], b"x"].concat().into(), Keep::Values).is_err());
         assert!(decode_entry(&Bytes::from("short")).is_err());
         assert!(decode_tip(&Bytes::from("short")).is_err());
     }

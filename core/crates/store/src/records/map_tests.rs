@@ -107,7 +107,7 @@ proptest! {
             prop_assert!(is_no_more_than(&batch, bytes.len()));
         }
         match decode_entry(&bytes) {
-            Ok(Stored::Whole(entry)) => prop_assert_eq!(entry.value.len() + 17, bytes.len()),
+            Ok(Stored::Inline(entry)) => prop_assert_eq!(entry.value.len() + 17, bytes.len()),
             Ok(Stored::Long(..)) => prop_assert!(bytes.len() >= 21),
             Err(_) => {}
         }

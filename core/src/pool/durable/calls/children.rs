@@ -147,7 +147,7 @@ impl Job {
                 self.record_of(name, Checkpoint { child, ..self.new_checkpoint(CALL, NEVER) }, Bytes::new());
             let call = Box::new(Call { record: record.clone(), add: new.marked(add) });
             let call = if new.options.detached { Command::CallDetached(call) } else { Command::Call(call) };
-            let stored = pool.with_room(&new, || self.store(record.clone(), call.clone(), None));
+            let stored = pool.with_capacity(&new, || self.store(record.clone(), call.clone(), None));
             let child = stored.await.map_err(|error| explain_refusal(&new, false, error))?.checkpoint.child;
             Ok(Task { is_new: child == record.new.checkpoint.child, ..pool.handle(child) })
         };
@@ -175,7 +175,8 @@ impl Job {
     /// Refuses a child that would wait for this task.
     fn check_child(&self, name: &str, NewTasks { options, .. }: &NewTasks) -> Result<()> {
         let spec = &self.run.task.spec;
-        if let Some(Err(error)) = self.runner.crew.pool.parts().map(|whole| whole.check_child(spec, options))
+        if let Some(Err(error)) =
+            self.runner.crew.pool.parts().map(|parted| parted.check_child(spec, options))
         {
             return Err(self.lasting(ErrorKind::Invalid, name, &format!("is refused: {}", error.message())));
         }

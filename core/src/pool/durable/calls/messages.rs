@@ -90,7 +90,7 @@ impl Runner {
     #[boxed]
     pub(in crate::pool::durable) async fn close_mailboxes(&self, run: &Run) -> Option<Outcome> {
         let closed = self.write_part(run, part::CLOSED, run.task.head.fence.encode()).await;
-        if closed.is_err() || self.read_news(run).await.is_err() {
+        if closed.is_err() || self.read_updates(run).await.is_err() {
             return Some(Outcome::Postponed(0));
         }
         let (untaken, _) = run.journal().untaken_signals();

@@ -201,8 +201,8 @@ impl Job {
     #[must_use]
     pub fn token_of(&self, name: &str) -> String {
         let (pool, task) = (&self.runner.pool.shared.id, &self.run.task);
-        let place = Key::new().name(&pool.scope).name(&pool.name).name(&*task.id).then(name);
-        format!("{:x}-{:016x}", task.head.order, hash::stable(&place))
+        let identity = Key::new().name(&pool.scope).name(&pool.name).name(&*task.id).then(name);
+        format!("{:x}-{:016x}", task.head.order, hash::stable(&identity))
     }
 
     /// The value of a checkpoint that this run or an earlier one has stored.
@@ -230,7 +230,7 @@ impl Job {
     async fn replace(&self, name: &str, result: Bytes) -> Result<()> {
         check_name("the name", name)?;
         self.runner.pool.shared.check_size("the result", &result)?;
-        self.check_room(name, result.len())?;
+        self.check_total_size(name, result.len())?;
         self.note_activity();
         let point = self.crash_before("remember", name)?;
         self.run.journal().replay.move_cursor(name, &result);
@@ -295,7 +295,7 @@ impl Job {
                 })
                 .await?;
             }
-            None => self.check_room(name, 0)?,
+            None => self.check_total_size(name, 0)?,
         }
         let placing = self.work(name)?;
         self.until_placed().await;
@@ -395,7 +395,7 @@ impl Job {
 
     /// A function has had its effect, so it must not run again. If its result is too large, each run gets an error.
     async fn store_result(&self, call: &OpenCall<'_>, name: &str, result: Bytes) -> Result<Stored> {
-        self.run.durable.rule_facts.note_result();
+        self.run.durable.rule_inputs.note_result();
         self.crash_before("once", name)?;
         let too_large = self.runner.pool.shared.check_size("the result", &result).err();
         let refusal = too_large.map(|error| error.message().to_owned());

@@ -9,7 +9,7 @@ use ponos_handler::first_line;
 use ponos_model::error::Result;
 use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, CheckpointState};
-use ponos_pool_model::pool::durable::replay::events::Event;
+use ponos_pool_model::pool::durable::replay::events::{ErrorDetail, Event};
 use ponos_pool_model::pool::retry::Retry;
 
 use super::once::{Function, FunctionEnd, NextAction};
@@ -111,7 +111,7 @@ impl Job {
         };
         let stored = async {
             if !is_retried {
-                self.run.journal().replay.log(Event::ErrorDetail((name.into(), detail)));
+                self.run.journal().replay.log(Event::ErrorDetail(ErrorDetail { name: name.into(), detail }));
                 self.store_events().await?;
             }
             self.record(name, failed, Bytes::new()).await?;

@@ -1,4 +1,4 @@
-//! A worker in a pool with parts: its runners share its room by a [`Rota`], and each balances the grants that block its part.
+//! A worker in a pool with parts: its runners share its capacity by a [`PartScheduler`], and each balances the grants that block its part.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
@@ -11,12 +11,12 @@ use ponos_base::time::{self, Instant};
 use ponos_model::error::Result;
 use ponos_pool_model::pool::WorkerId;
 use ponos_pool_model::pool::keys::{self, Key};
-use ponos_pool_model::pool::parts::rota::Rota;
+use ponos_pool_model::pool::parts::scheduler::PartScheduler;
 
 use super::{Runner, State};
 use crate::pool::shared::role::{MEMBERSHIP_BITS, SLOW_PART};
 
-/// While all servers are slow, a part loses its room only if it is slower by this factor.
+/// While all servers are slow, a part loses its capacity only if it is slower by this factor.
 const SLOW_CALL_FACTOR: u64 = 4;
 
 /// A runner waits for the ends of a batch for half the time of a call, within these bounds.
@@ -28,7 +28,7 @@ const FIRST_WEIGHING_PAUSE: Duration = Duration::from_millis(500);
 const LONGEST_WEIGHING_PAUSE: Duration = Duration::from_secs(8);
 
 pub(crate) struct Sharing {
-    rota: Mutex<Rota>,
+    part_scheduler: Mutex<PartScheduler>,
     began: Instant,
     public_id: WorkerId,
 }
@@ -47,7 +47,7 @@ pub(crate) struct Share {
 }
 
 impl Share {
-    /// If the tasks of a batch are short, one call can end them and claim the next. So it briefly keeps their room from the other parts.
+    /// If the tasks of a batch are short, one call can end them and claim the next. So it briefly keeps their capacity from the other parts.
     pub(in crate::pool::worker) fn awaits_batch(&self, open_runs: usize) -> Option<Instant> {
         let (until, other_runs) = self.batch?;
         (open_runs > other_runs && time::now() < until).then_some(until)
@@ -61,7 +61,7 @@ impl Share {
 impl Sharing {
     pub(super) fn new(parts: usize, concurrency: usize, tasks_per_sync: usize) -> Self {
         Self {
-            rota: Mutex::new(Rota::new(parts, concurrency, tasks_per_sync)),
+            part_scheduler: Mutex::new(PartScheduler::new(parts, concurrency, tasks_per_sync)),
             began: time::awake(),
             public_id: time::random_u64().max(MEMBERSHIP_BITS + 1) & !MEMBERSHIP_BITS,
         }
@@ -78,57 +78,65 @@ impl Sharing {
 }
 
 impl Runner {
-    fn free_room(&self) -> usize {
-        if self.pool.shared.quarantine.is_closed() { 0 } else { self.runtime.with(|calls| calls.room()) }
+    fn free_capacity(&self) -> usize {
+        if self.pool.shared.quarantine.is_closed() { 0 } else { self.runtime.with(|calls| calls.capacity()) }
     }
 
     /// The number of tasks that it can start now.
-    pub(in crate::pool::worker) fn room(&self, state: &State) -> usize {
+    pub(in crate::pool::worker) fn capacity(&self, state: &State) -> usize {
         match &self.crew.sharing {
             _ if !self.takes_work(state) => 0,
-            None => self.free_room(),
-            Some(sharing) => sharing.rota.lock().room_for(self.index, self.free_room()),
+            None => self.free_capacity(),
+            Some(sharing) => sharing.part_scheduler.lock().capacity_for(self.index, self.free_capacity()),
         }
     }
 
-    /// The room for its next sync. No other runner gets it until this one looks at the rota again.
-    pub(in crate::pool::worker) fn reserve_room(&self, state: &State) -> usize {
-        let Some(sharing) = &self.crew.sharing else { return self.room(state) };
-        sharing.rota.lock().reserve(self.index, self.free_room(), sharing.now())
+    /// The capacity for its next sync. No other runner gets it until this one looks at the scheduler again.
+    pub(in crate::pool::worker) fn reserve_capacity(&self, state: &State) -> usize {
+        let Some(sharing) = &self.crew.sharing else { return self.capacity(state) };
+        sharing.part_scheduler.lock().reserve(self.index, self.free_capacity(), sharing.now())
     }
 
     /// To be called between two calls to the engine. Returns whether it is its turn to claim.
     pub(in crate::pool::worker) fn has_turn(&self, state: &State) -> bool {
         let Some(sharing) = &self.crew.sharing else { return false };
-        let mut rota = sharing.rota.lock();
-        rota.release(self.index, !self.takes_work(state) || state.session.number != state.session.confirmed);
-        rota.called(self.free_room(), sharing.now()).any(|index| index == self.index)
+        let mut part_scheduler = sharing.part_scheduler.lock();
+        part_scheduler
+            .release(self.index, !self.takes_work(state) || state.session.number != state.session.confirmed);
+        part_scheduler.called(self.free_capacity(), sharing.now()).any(|index| index == self.index)
     }
 
-    pub(in crate::pool::worker) fn keep_room_of_ended_task(&self) {
+    pub(in crate::pool::worker) fn keep_capacity_of_ended_task(&self) {
         if let Some(sharing) = &self.crew.sharing {
-            sharing.rota.lock().note_end(self.index);
+            sharing.part_scheduler.lock().note_end(self.index);
         }
     }
 
     /// Wakes the runners whose turn it is.
-    pub(in crate::pool::worker) fn pass_room_on(&self) {
+    pub(in crate::pool::worker) fn pass_capacity_on(&self) {
         let Some(sharing) = &self.crew.sharing else { return };
-        let rota = sharing.rota.lock();
-        for runner in rota.called(self.free_room(), sharing.now()).filter_map(|index| self.crew.runner(index))
+        let part_scheduler = sharing.part_scheduler.lock();
+        for runner in part_scheduler
+            .called(self.free_capacity(), sharing.now())
+            .filter_map(|index| self.crew.runner(index))
         {
             runner.notify_scheduler();
         }
     }
 
-    /// Its scheduler may hang in a call, while its handlers free room that the others can use.
-    pub(super) fn pass_room_on_if_absent(&self) {
-        if self.crew.sharing.as_ref().is_some_and(|sharing| sharing.rota.lock().is_absent(self.index)) {
-            self.pass_room_on();
+    /// Its scheduler may hang in a call, while its handlers free capacity that the others can use.
+    pub(super) fn pass_capacity_on_if_absent(&self) {
+        if self
+            .crew
+            .sharing
+            .as_ref()
+            .is_some_and(|sharing| sharing.part_scheduler.lock().is_absent(self.index))
+        {
+            self.pass_capacity_on();
         }
     }
 
-    /// Makes a call of the scheduler. If that is slow or fails, the other runners get its room and its turns.
+    /// Makes a call of the scheduler. If that is slow or fails, the other runners get its capacity and its turns.
     pub(in crate::pool::worker) async fn without_blocking_others(
         &self,
         call: impl Future<Output = Result<()>>,
@@ -136,12 +144,12 @@ impl Runner {
         let mut call = pin!(call);
         let Some(sharing) = &self.crew.sharing else { return call.await };
         let step_aside = || {
-            sharing.rota.lock().release(self.index, true);
-            self.pass_room_on();
+            sharing.part_scheduler.lock().release(self.index, true);
+            self.pass_capacity_on();
         };
         let began = sharing.now();
-        let patience =
-            SLOW_PART.max(Duration::from_millis(SLOW_CALL_FACTOR * sharing.rota.lock().usual_call_ms()));
+        let patience = SLOW_PART
+            .max(Duration::from_millis(SLOW_CALL_FACTOR * sharing.part_scheduler.lock().usual_call_ms()));
         let outcome = tokio::select! {
             biased;
             outcome = &mut call => outcome,
@@ -151,26 +159,34 @@ impl Runner {
             }
         };
         match outcome {
-            Ok(()) => sharing.rota.lock().note_call((sharing.now() - began).min(time::whole_ms(patience))),
+            Ok(()) => {
+                sharing.part_scheduler.lock().note_call((sharing.now() - began).min(time::whole_ms(patience)))
+            }
             Err(_) => step_aside(),
         }
         outcome
     }
 
-    /// Counts the tasks that it has got for `room`.
+    /// Counts the tasks that it has got for `capacity`.
     pub(in crate::pool::worker) fn count_starts(
         self: &Arc<Self>,
         state: &mut State,
-        room: u32,
+        capacity: u32,
         starts: usize,
     ) {
         let Some(sharing) = &self.crew.sharing else { return };
-        let mut rota = sharing.rota.lock();
-        rota.settle(self.index, room as usize, starts, state.is_listed_idle && !state.session.last.more);
+        let mut part_scheduler = sharing.part_scheduler.lock();
+        part_scheduler.settle(
+            self.index,
+            capacity as usize,
+            starts,
+            state.is_listed_idle && !state.session.last.more,
+        );
         let share = &mut state.share;
-        let wait = Duration::from_millis(rota.usual_call_ms() / 2).clamp(MIN_BATCH_WAIT, MAX_BATCH_WAIT);
+        let wait =
+            Duration::from_millis(part_scheduler.usual_call_ms() / 2).clamp(MIN_BATCH_WAIT, MAX_BATCH_WAIT);
         share.batch = (starts > 1).then(|| (time::now() + wait, state.open.saturating_sub(starts)));
-        if !rota.is_contested(self.index) {
+        if !part_scheduler.is_contested(self.index) {
             share.weighing_pause = FIRST_WEIGHING_PAUSE;
         } else if share.weighed_at.is_none_or(|at| at + share.weighing_pause <= time::awake()) {
             share.weighed_at = Some(time::awake());
@@ -183,7 +199,7 @@ impl Runner {
                     .crew
                     .sharing
                     .iter()
-                    .for_each(|sharing| sharing.rota.lock().set_weight(runner.index, weight));
+                    .for_each(|sharing| sharing.part_scheduler.lock().set_weight(runner.index, weight));
                 Ok(())
             });
         }
@@ -204,7 +220,7 @@ impl Runner {
         while let Some(limits) = self.take_unbalanced() {
             let weights = self.weigh(&limits).await;
             match parts.balance(self.index, limits, 0, &weights).await {
-                Ok(balanced) if balanced.has_changed_own => sharing.rota.lock().favour(self.index),
+                Ok(balanced) if balanced.has_changed_own => sharing.part_scheduler.lock().favour(self.index),
                 Ok(_) => {}
                 Err(error) => self.report(&error),
             }

@@ -1,4 +1,4 @@
-//! The weight of a part in a worker's rota, and in the division of a limit. Without it, a tenant that is alone in its part would get as much as all tenants of another.
+//! The weight of a part in a worker's scheduler, and in the division of a limit. Without it, a tenant that is alone in its part would get as much as all tenants of another.
 
 use std::collections::BTreeSet;
 
@@ -68,8 +68,8 @@ impl Runner {
         }
         // They are few, or the claim before this would have merged them.
         let mut prefixes = Vec::new();
-        for lane in [keys::worker_lane(worker), keys::group_lane(&self.options.group)] {
-            let all = keys::turns(&lane);
+        for queue_prefix in [keys::worker_queues(worker), keys::group_queues(&self.options.group)] {
+            let all = keys::turns(&queue_prefix);
             let mut from = all.clone();
             while let Some(class) =
                 shared.range(&all, &from, 1).await?.pop().and_then(|entry| Class::parse(&entry[1..]))

@@ -130,7 +130,7 @@ impl Runner {
         let zone = zones::of(&schedule, &*shared.engine);
         let spec = schedule.template.spec.clone();
         let tick = schedule.tick(record.revision, shared.engine.now(), &zone, last.as_ref());
-        shared.make_room(&spec, tick.adds.len()).await?;
+        shared.make_capacity(&spec, tick.adds.len()).await?;
         shared.apply(Command::Tick(tick)).await.map(drop)
     }
 

@@ -86,7 +86,7 @@ impl Runner {
         let values = PoolSample::values(&shared.kinds(&census, &[]).await?);
         let observations = &mut self.state.lock().observations;
         observations.quiet_stamp = census.cohorts.iter().all(|cohort| cohort.wait == 0).then_some(stamp);
-        let mut notes = census.facts.notes;
+        let mut notes = census.context.notes;
         let mut samples = Samples::decode(&notes.samples);
         samples.add(now, values, observations.quiet_until);
         notes.samples = samples.encode();

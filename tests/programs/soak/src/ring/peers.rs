@@ -118,7 +118,7 @@ impl Peers {
             loop {
                 let status = asker.ask("ring.status", "ring", &json!({})).await;
                 let status = status.map_err(|what| format!("{}: {what}", peer.port.address()))?;
-                if status.as_ref().is_ok_and(is_whole) {
+                if status.as_ref().is_ok_and(is_complete) {
                     break;
                 }
                 if begun.elapsed() > HEALED {
@@ -131,7 +131,7 @@ impl Peers {
     }
 }
 
-fn is_whole(status: &Value) -> bool {
+fn is_complete(status: &Value) -> bool {
     let members = status["members"].as_array().map_or(0, Vec::len);
     status["ready"] == true && members == PEERS
 }

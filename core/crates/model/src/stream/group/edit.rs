@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use super::{ConsumerId, Group, Lane, LaneId, Place, Waiting};
+use super::{ConsumerId, EventRef, Group, Partition, PartitionId, Waiting};
 
-/// What a group has beside its lanes and members.
+/// What a group has beside its partitions and members.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Control {
     /// Its settings as text.
@@ -47,7 +47,7 @@ pub enum Edit {
     /// Settles this event, if it is pending.
     Skip(u64),
     /// Delivers settled events again, as new ones, unless one has been trimmed.
-    Requeue(Vec<Place>),
+    Requeue(Vec<EventRef>),
     /// Replaces the samples.
     Samples(Bytes),
 }
@@ -57,8 +57,8 @@ pub enum Edit {
 pub struct Pending {
     /// Its number.
     pub seq: u64,
-    /// Its lane.
-    pub lane: LaneId,
+    /// Its partition.
+    pub partition: PartitionId,
     /// How often it has been delivered.
     pub count: u32,
     /// The consumer that holds it, and since when.
@@ -90,35 +90,37 @@ impl Group {
 
     /// Its pending events, in no order.
     pub fn pending_events(&self) -> impl Iterator<Item = Pending> {
-        let waiting = (0..).zip(&self.lanes).flat_map(|(lane, state)| {
+        let waiting = (0..).zip(&self.partitions).flat_map(|(partition, state)| {
             state.waiting.iter().map(move |(&seq, &Waiting { count, due })| Pending {
                 seq,
-                lane,
+                partition,
                 count,
                 holder: None,
                 due,
             })
         });
-        let held =
-            self.members.iter().flat_map(|(&id, member)| member.held.iter().map(move |held| (id, held)));
-        waiting.chain(held.flat_map(|(id, (&lane, spans))| {
-            spans.iter().map(move |(seq, held)| Pending {
+        let in_flight = self
+            .members
+            .iter()
+            .flat_map(|(&id, member)| member.in_flight.iter().map(move |in_flight| (id, in_flight)));
+        waiting.chain(in_flight.flat_map(|(id, (&partition, spans))| {
+            spans.iter().map(move |(seq, in_flight)| Pending {
                 seq,
-                lane,
-                count: held.count,
-                holder: Some((id, held.since)),
+                partition,
+                count: in_flight.count,
+                holder: Some((id, in_flight.since)),
                 due: 0,
             })
         }))
     }
 
-    /// Up to which event all lanes have gone through the log.
+    /// Up to which event all partitions have gone through the log.
     #[must_use]
     pub fn cursor(&self) -> u64 {
-        self.lanes.iter().map(|lane| lane.cursor).min().unwrap_or(0)
+        self.partitions.iter().map(|partition| partition.cursor).min().unwrap_or(0)
     }
 
-    /// How many events of a log from `first` to `last` the lane that is farthest behind has not gone through.
+    /// How many events of a log from `first` to `last` the partition that is farthest behind has not gone through.
     #[must_use]
     pub fn lag(&self, first: u64, last: u64) -> u64 {
         last.saturating_sub(self.cursor().max(first - 1))
@@ -131,7 +133,7 @@ impl Group {
         if pending.count <= pending.holder.is_some().into() {
             return None;
         }
-        let own = self.lanes.get(usize::from(pending.lane))?.failures.of(pending.seq);
+        let own = self.partitions.get(usize::from(pending.partition))?.failures.of(pending.seq);
         own.or_else(|| self.control().errors.get(&pending.seq).map(String::as_str))
     }
 
@@ -145,27 +147,31 @@ impl Group {
             }
             Edit::Pause(is_paused) => control.is_paused = *is_paused,
             Edit::Seek(behind) => {
-                self.lanes.fill(Lane { cursor: (*behind).clamp(first - 1, last), ..Lane::default() });
+                self.partitions
+                    .fill(Partition { cursor: (*behind).clamp(first - 1, last), ..Partition::default() });
                 self.members.clear();
             }
             Edit::Skip(seq) => {
-                let waited = self.lanes.iter_mut().any(|lane| lane.waiting.remove(seq).is_some());
-                let mut held = self.members.values_mut().flat_map(|member| member.held.values_mut());
-                if !waited && !held.any(|spans| spans.remove(*seq).is_some()) {
+                let waited =
+                    self.partitions.iter_mut().any(|partition| partition.waiting.remove(seq).is_some());
+                let mut in_flight =
+                    self.members.values_mut().flat_map(|member| member.in_flight.values_mut());
+                if !waited && !in_flight.any(|spans| spans.remove(*seq).is_some()) {
                     return false;
                 }
             }
-            Edit::Requeue(places) if places.iter().any(|(_, seq)| *seq < first) => return false,
-            Edit::Requeue(places) => {
-                for (id, seq) in places {
-                    let is_held = self
-                        .members
-                        .values()
-                        .any(|member| member.held.get(id).is_some_and(|spans| spans.get(*seq).is_some()));
-                    if let Some(lane) =
-                        self.lanes.get_mut(usize::from(*id)).filter(|lane| !is_held && *seq <= lane.cursor)
+            Edit::Requeue(event_refs) if event_refs.iter().any(|(_, seq)| *seq < first) => return false,
+            Edit::Requeue(event_refs) => {
+                for (id, seq) in event_refs {
+                    let is_in_flight = self.members.values().any(|member| {
+                        member.in_flight.get(id).is_some_and(|spans| spans.get(*seq).is_some())
+                    });
+                    if let Some(partition) = self
+                        .partitions
+                        .get_mut(usize::from(*id))
+                        .filter(|partition| !is_in_flight && *seq <= partition.cursor)
                     {
-                        lane.waiting.entry(*seq).or_insert(Waiting { count: 0, due: 0 });
+                        partition.waiting.entry(*seq).or_insert(Waiting { count: 0, due: 0 });
                     }
                 }
             }

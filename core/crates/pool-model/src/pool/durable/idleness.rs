@@ -38,8 +38,8 @@ pub struct Idleness {
     pub branches: Branches,
     /// Whether others may need its claim: it counts for a limit, its time limit runs, or a test sets the clock.
     pub is_claim_needed: bool,
-    /// Whether it takes a place that its worker needs.
-    pub is_place_needed: bool,
+    /// Whether it takes a permit that its worker needs.
+    pub is_permit_needed: bool,
     /// Whether its worker closes.
     pub is_draining: bool,
     /// Whether none of its waits can end within [`LINGER_MS`].
@@ -68,7 +68,7 @@ impl Idleness {
     #[must_use]
     pub const fn decide(&self) -> (u64, Stop) {
         let may_linger =
-            !(self.is_claim_needed || self.is_place_needed || self.is_draining || self.is_long_sleep);
+            !(self.is_claim_needed || self.is_permit_needed || self.is_draining || self.is_long_sleep);
         match self.branches {
             Branches::Waiting(_) if may_linger => (LINGER_MS, Stop::Suspend),
             Branches::Waiting(_) => (0, Stop::Suspend),
@@ -92,8 +92,8 @@ mod tests {
 
     #[test]
     fn load_stops_a_handler_early_only_if_all_its_branches_wait() {
-        let decide = |branches, is_place_needed| {
-            Idleness { branches, is_place_needed, ..Idleness::default() }.decide()
+        let decide = |branches, is_permit_needed| {
+            Idleness { branches, is_permit_needed, ..Idleness::default() }.decide()
         };
         for branches in [Branches::Unknown, Branches::Running] {
             assert_eq!(decide(branches, true), decide(branches, false));

@@ -1,7 +1,7 @@
 //! The journal of a run: the checkpoints that it knows, its open waits, and when it is suspended.
 //!
 //! Guarantees: a run is never suspended while a function of `once` or a write is under way, or while one of its waits is over. It
-//! reports as seen only news that it has read.
+//! reports as seen only updates that it has read.
 
 mod cancel;
 mod deliveries;
@@ -54,8 +54,8 @@ impl Wait {
 /// What the engine has of a journal.
 #[derive(Debug, Default)]
 pub struct Snapshot {
-    /// The checkpoints have all news up to this count.
-    pub news: u64,
+    /// The checkpoints have all updates up to this count.
+    pub updates: u64,
     /// By name.
     pub checkpoints: BTreeMap<SmolStr, Stored>,
     /// The whole event log.
@@ -81,12 +81,12 @@ pub struct Journal {
     pub replay: Replay,
     /// See [`Snapshot::last_page`].
     pub last_page: Key,
-    /// Whether its handler keeps its place in the worker while it waits.
-    pub keeps_place: bool,
-    /// Whether other tasks may have that place.
-    pub has_lent_place: bool,
+    /// Whether its handler keeps its permit in the worker while it waits.
+    pub keeps_permit: bool,
+    /// Whether other tasks may have that permit.
+    pub has_lent_permit: bool,
     /// Whether a call waits to get it back.
-    pub needs_place: bool,
+    pub needs_permit: bool,
     /// What the language has shown last, and how many calls had ended by then.
     reported: (Branches, u64),
     suspended_with: Option<Branches>,
@@ -128,9 +128,9 @@ pub struct Journal {
 impl Journal {
     /// The journal of a run that begins with this.
     #[must_use]
-    pub fn new(Snapshot { news, checkpoints, events, .. }: Snapshot) -> Self {
+    pub fn new(Snapshot { updates, checkpoints, events, .. }: Snapshot) -> Self {
         let replay = Replay::new(&checkpoints, events);
-        let mut journal = Self { replay, seen: Seen { news, count: 0 }, ..Self::default() };
+        let mut journal = Self { replay, seen: Seen { updates, count: 0 }, ..Self::default() };
         for (name, stored) in checkpoints {
             let checkpoint = &stored.checkpoint;
             let is_early_signal = checkpoint.kind == CheckpointKind::Signal && checkpoint.due == 0;
@@ -187,28 +187,28 @@ impl Journal {
         self.learn(name, stored);
     }
 
-    /// The news that it has seen, and the checkpoints that may get news, unless there are more than `most`.
+    /// The updates that it has seen, and the checkpoints that may get updates, unless there are more than `most`.
     #[must_use]
     pub fn awaited(&self, most: usize) -> (u64, Vec<SmolStr>) {
         let names =
             if self.watched.len() <= most { self.watched.iter().cloned().collect() } else { Vec::new() };
-        (self.seen.news, names)
+        (self.seen.updates, names)
     }
 
-    /// Takes in the awaited checkpoints, as they were at this count of news, if they explain all of it.
-    pub fn learn_news(&mut self, news: u64, mut found: Vec<(SmolStr, Stored)>) -> bool {
+    /// Takes in the awaited checkpoints, as they were at this count of updates, if they explain all of it.
+    pub fn learn_updates(&mut self, updates: u64, mut found: Vec<(SmolStr, Stored)>) -> bool {
         // A time-out is a write of the run itself.
-        let is_news = |state| !matches!(state, CheckpointState::Pending | CheckpointState::TimedOut);
-        found.retain(|(name, stored)| self.watched.contains(name) && is_news(stored.checkpoint.state));
-        let is_all = self.seen.news + found.len() as u64 >= news;
+        let is_update = |state| !matches!(state, CheckpointState::Pending | CheckpointState::TimedOut);
+        found.retain(|(name, stored)| self.watched.contains(name) && is_update(stored.checkpoint.state));
+        let is_all = self.seen.updates + found.len() as u64 >= updates;
         if is_all {
-            self.learn_all_news(news, found);
+            self.learn_all_updates(updates, found);
         }
         is_all
     }
 
-    /// Takes in all checkpoints that the news up to this count are about.
-    pub fn learn_all_news(&mut self, news: u64, found: Vec<(SmolStr, Stored)>) {
+    /// Takes in all checkpoints that the updates up to this count are about.
+    pub fn learn_all_updates(&mut self, updates: u64, found: Vec<(SmolStr, Stored)>) {
         for (name, stored) in found {
             let is_from_outside =
                 matches!(stored.checkpoint.kind, CheckpointKind::Signal | CheckpointKind::Call);
@@ -221,7 +221,7 @@ impl Journal {
                 self.learn(name, stored);
             }
         }
-        self.seen.news = self.seen.news.max(news);
+        self.seen.updates = self.seen.updates.max(updates);
     }
 
     /// About how much memory it takes.
@@ -245,7 +245,7 @@ impl Journal {
     #[must_use]
     pub fn snapshot(&self) -> Snapshot {
         Snapshot {
-            news: self.seen.news,
+            updates: self.seen.updates,
             checkpoints: self.checkpoints.clone(),
             events: self.replay.stored().to_vec(),
             last_page: self.last_page.clone(),
@@ -507,23 +507,23 @@ impl Journal {
         !self.unreached.is_empty() || self.replay.is_behind()
     }
 
-    /// Whether the handler is at a place that an earlier run has passed.
+    /// Whether the handler is at a point that an earlier run has passed.
     #[must_use]
     pub fn is_replaying(&self) -> bool {
         !self.replay.is_live() && !self.replay.is_new_work() && self.is_behind()
     }
 
-    /// Whether the handler needs no place in its worker now.
+    /// Whether the handler needs no permit in its worker now.
     #[must_use]
-    pub fn may_lend_place(&self) -> bool {
-        !self.keeps_place && self.idle_mark().is_some()
+    pub fn may_lend_permit(&self) -> bool {
+        !self.keeps_permit && self.idle_mark().is_some()
     }
 
-    /// Lends its place, if it may. Returns whether that is for the pause before a retry.
-    pub fn lend_place(&mut self) -> Option<bool> {
-        self.needs_place = false;
-        self.has_lent_place = self.may_lend_place();
-        self.has_lent_place.then(|| self.waits.values().any(|wait| wait.is_retry_pause))
+    /// Lends its permit, if it may. Returns whether that is for the pause before a retry.
+    pub fn lend_permit(&mut self) -> Option<bool> {
+        self.needs_permit = false;
+        self.has_lent_permit = self.may_lend_permit();
+        self.has_lent_permit.then(|| self.waits.values().any(|wait| wait.is_retry_pause))
     }
 
     /// Whether a call now comes from a branch that the suspension of this run could not see. It says so only once.

@@ -1,4 +1,4 @@
-//! When a run is suspended, and which news it has seen.
+//! When a run is suspended, and which updates it has seen.
 
 use super::*;
 use crate::pool::checkpoint::{Checkpoint, CheckpointState};
@@ -36,18 +36,18 @@ fn a_run_is_not_suspended_while_a_function_runs_or_a_wait_is_over() {
     journal.close(approval);
     assert!(!journal.suspend(NOW + 50), "the sleep is over");
     assert!(journal.suspend(NOW));
-    assert_eq!(journal.suspension(), Some(&Outcome::Wait(NOW + 50, Seen { count: 1, news: 0 })));
+    assert_eq!(journal.suspension(), Some(&Outcome::Wait(NOW + 50, Seen { count: 1, updates: 0 })));
 }
 
 #[test]
-fn news_counts_as_seen_only_if_the_read_explains_all_of_it() {
+fn updates_counts_as_seen_only_if_the_read_explains_all_of_it() {
     let mut journal = journal_of(vec![("a".into(), pending(CheckpointKind::Signal, NEVER))]);
     let signal = |name: &str| (name.into(), done(CheckpointKind::Signal, NOW, vec![]));
     assert_eq!(journal.awaited(4), (0, vec!["a".into()]));
-    assert!(!journal.learn_news(2, vec![signal("a")]));
-    assert_eq!(journal.seen.news, 0);
-    journal.learn_all_news(2, vec![signal("a"), signal("b")]);
-    assert_eq!(journal.seen, Seen { count: 2, news: 2 });
+    assert!(!journal.learn_updates(2, vec![signal("a")]));
+    assert_eq!(journal.seen.updates, 0);
+    journal.learn_all_updates(2, vec![signal("a"), signal("b")]);
+    assert_eq!(journal.seen, Seen { count: 2, updates: 2 });
 }
 
 #[test]

@@ -18,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use bytes::Bytes;
 use smol_str::SmolStr;
 
-use self::events::{CallEnd, Delivery, Enqueued, Event};
+use self::events::{CallEnd, Delivery, DeliveryRange, Enqueued, Event};
 pub use self::failures::FailedAttempt;
 use super::idleness::RUNNING_BRANCH_MS;
 use crate::pool::NEVER;
@@ -37,7 +37,7 @@ pub const UNORDERED: u64 = 0;
 /// Names a call that has begun and not ended.
 pub type CallId = u64;
 
-/// The place of an outcome in the order.
+/// The position of an outcome in the order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
     Recorded { number: u64 },
@@ -134,8 +134,8 @@ impl Replay {
                     replay.enqueued.entry(task.fingerprint).or_default().push_back(task.clone());
                 }
                 Event::Retried(name) => drop(retried_up_to.insert(name, replay.last_number)),
-                Event::PassedOver((from, to)) => passed_over.push(*from..*to),
-                Event::Failed(place) => replay.failures.last_failure = *place,
+                Event::PassedOver(range) => passed_over.push(range.start..range.end),
+                Event::Failed(attempt) => replay.failures.last_failure = attempt.clone(),
                 Event::Logged(line) => replay.lines.learn(*line),
                 Event::SlowBranch(time_ms) => replay.slowest_branch_ms = *time_ms,
                 Event::Suspended(_)
@@ -163,7 +163,7 @@ impl Replay {
         replay.last_number = previous;
         replay.events = events;
         if has_forgotten {
-            replay.events.push(Event::PassedOver((1, previous + 1)));
+            replay.events.push(Event::PassedOver(DeliveryRange { start: 1, end: previous + 1 }));
         }
         for (name, Stored { checkpoint, .. }) in checkpoints {
             if !replay.recorded.contains_key(name) && may_be_awaited(checkpoint) {
@@ -240,7 +240,7 @@ impl Replay {
         }
     }
 
-    /// The encoded number for the checkpoint of a function; empty if its place is not clear yet.
+    /// The encoded number for the checkpoint of a function; empty if its position is not clear yet.
     pub fn predict(&mut self, call: CallId) -> Bytes {
         if self.predicted.is_some() || !self.ready.is_empty() || !self.unstored().is_empty() {
             return Bytes::new();
@@ -301,7 +301,8 @@ impl Replay {
     pub fn pass_over(&mut self) -> Option<SmolStr> {
         let missing = self.missing_call().cloned();
         if missing.is_some() {
-            self.events.push(Event::PassedOver((*self.required.keys().next()?, self.last_number + 1)));
+            let start = *self.required.keys().next()?;
+            self.events.push(Event::PassedOver(DeliveryRange { start, end: self.last_number + 1 }));
             self.require_nothing();
         } else {
             let (rank, _) = *self.ready.first()?;
@@ -320,7 +321,7 @@ impl Replay {
         self.is_unsettled &= ends != self.ends;
     }
 
-    /// Gives a completed call its place in the order.
+    /// Gives a completed call its position in the order.
     pub fn deliver(&mut self, call: CallId, is_of_function: bool) {
         let predicted = self.predicted.filter(|(predicted, _)| *predicted == call).map(|(_, number)| number);
         let Some(mut delivery) = self.withdraw(call) else { return };

@@ -26,10 +26,10 @@ pub(super) struct Blocked {
     batch: Option<(String, u64)>,
 }
 
-/// A task, and its place among those of its slot.
+/// A task, and its position among those of its slot.
 pub(super) fn decode(cell: &[u8]) -> Option<(u64, Job)> {
-    let (place, job) = cell.split_first_chunk()?;
-    Some((u64::from_be_bytes(*place), unpack(job)?))
+    let (rank, job) = cell.split_first_chunk()?;
+    Some((u64::from_be_bytes(*rank), unpack(job)?))
 }
 
 pub(super) fn options(spec: &old::Spec) -> Options {
@@ -95,7 +95,7 @@ impl Migration {
             let stored = cells.get(&format!("i{name}"));
             match decode(cell).zip(stored.map_or_else(|| Some(old::Inbox::default()), |inbox| unpack(inbox)))
             {
-                Some(((place, job), inbox)) => jobs.push((place, name, job, inbox)),
+                Some(((rank, job), inbox)) => jobs.push((rank, name, job, inbox)),
                 None => {
                     imports.push(self.keep_unreadable(format!("{slot}.j{name}"), cell));
                     imports
@@ -103,10 +103,10 @@ impl Migration {
                 }
             }
         }
-        jobs.sort_by_key(|(place, _, job, _)| (*place, job.asked));
+        jobs.sort_by_key(|(rank, _, job, _)| (*rank, job.asked));
         let (mut order, mut others) = (0, Vec::new());
         for (_, name, job, inbox) in jobs {
-            // The clocks of clients differ, and the place in the slot decides.
+            // The clocks of clients differ, and the position in the slot decides.
             order = (order + 1).max(job.asked.saturating_mul(1_000).min(NEVER));
             let mut task = self.task(slot, name, &job, order);
             let mut import = import(slot, &mut task, &job, inbox);

@@ -30,8 +30,8 @@ structs! {
 
 /// The part with the place of a start whose worker has died. Later starts use the same parts again, so they stay few.
 #[must_use]
-pub fn place_part(start: u32) -> Vec<u8> {
-    [part::PLACE, &[(start % MAX_ATTEMPTS_KEPT as u32) as u8]].concat()
+pub fn location_part(start: u32) -> Vec<u8> {
+    [part::LOCATION, &[(start % MAX_ATTEMPTS_KEPT as u32) as u8]].concat()
 }
 
 /// Adds a failure to the stored ones, and drops the oldest.

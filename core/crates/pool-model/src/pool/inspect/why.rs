@@ -20,7 +20,7 @@ use crate::pool::{NEVER, WorkerId, keys};
 
 /// A limit that applies to the task.
 #[derive(Clone, Debug, Default)]
-pub struct LimitFacts {
+pub struct LimitStatus {
     /// The tasks that it counts in the other parts of the pool, if they were read.
     pub elsewhere: Account,
     /// One of those parts that does not answer.
@@ -39,14 +39,14 @@ pub struct LimitFacts {
 
 /// A worker.
 #[derive(Clone, Debug, Default)]
-pub struct WorkerFacts {
+pub struct WorkerStatus {
     /// Its id.
     pub id: WorkerId,
     /// What it has said of itself.
     pub member: Member,
     /// Whether it takes nothing new.
     pub draining: bool,
-    /// Whether it has room for a task.
+    /// Whether it has capacity for a task.
     pub is_idle: bool,
     /// The time of its last heartbeat.
     pub beat: u64,
@@ -54,15 +54,15 @@ pub struct WorkerFacts {
 
 /// What was read of a task's surroundings.
 #[derive(Clone, Debug, Default)]
-pub struct Facts {
+pub struct WaitContext {
     /// The time.
     pub now: u64,
     /// The limits of its pool, kind, tenant and key.
-    pub limits: Vec<LimitFacts>,
+    pub limits: Vec<LimitStatus>,
     /// The living workers.
-    pub workers: Vec<WorkerFacts>,
+    pub workers: Vec<WorkerStatus>,
     /// Those that have died, and that no other one has evicted yet.
-    pub silent: Vec<WorkerFacts>,
+    pub silent: Vec<WorkerStatus>,
     /// The notes of the pool, with what its workers report now.
     pub notes: Notes,
     /// The runs that fill the workers and the limits.
@@ -87,54 +87,57 @@ pub struct Facts {
     pub messages: u64,
 }
 
-impl Facts {
+impl WaitContext {
     /// The living worker with this id.
     #[must_use]
-    pub fn worker(&self, id: WorkerId) -> Option<&WorkerFacts> {
+    pub fn worker(&self, id: WorkerId) -> Option<&WorkerStatus> {
         self.workers.iter().find(|worker| worker.id == id)
     }
 }
 
 /// Says why a task has not ended.
 #[must_use]
-pub fn why(task: &Task, facts: &Facts) -> Why {
+pub fn why(task: &Task, context: &WaitContext) -> Why {
     let (head, id) = (&task.head, quoted(&task.id));
-    let (left, until) = (rounded(head.at.saturating_sub(facts.now)), Deadline::new(head.at));
+    let (left, until) = (rounded(head.at.saturating_sub(context.now)), Deadline::new(head.at));
     let run_now = format!("wait, or run the task {id} now");
     match head.state {
         State::New | State::Done => Why::new(WaitCause::Nothing, "it is done", ""),
-        State::Cancelled => Why::new(WaitCause::Nothing, &facts.failure, ""),
-        State::Dead | State::Parked => given_up(task, facts),
-        State::Running => running(task, facts),
+        State::Cancelled => Why::new(WaitCause::Nothing, &context.failure, ""),
+        State::Dead | State::Parked => given_up(task, context),
+        State::Running => running(task, context),
         State::Open => {
             let reason =
                 format!("its handler has left it open, and it fails in {left} unless it is completed");
             let remedy = format!("complete the task {id} with its token, or cancel it");
             Why::new(WaitCause::Completion, reason, remedy).ending(until)
         }
-        State::Delayed if head.at > facts.now && head.starts > 0 => Why::new(
+        State::Delayed if head.at > context.now && head.starts > 0 => Why::new(
             WaitCause::Delay,
             format!("its handler has postponed it, and it runs again in {left}"),
             run_now,
         )
         .ending(until),
-        State::Waiting if head.at > facts.now => suspended(task, facts),
-        State::Delayed if head.at > facts.now => {
+        State::Waiting if head.at > context.now => suspended(task, context),
+        State::Delayed if head.at > context.now => {
             Why::new(WaitCause::Delay, format!("its delay ends in {left}"), run_now).ending(until)
         }
-        State::Retrying if head.at > facts.now => {
-            let failure = if facts.failure.is_empty() { "" } else { "; its last failure was: " };
-            let reason =
-                format!("attempt {} starts in {left}{failure}{}", u64::from(head.starts) + 1, facts.failure);
+        State::Retrying if head.at > context.now => {
+            let failure = if context.failure.is_empty() { "" } else { "; its last failure was: " };
+            let reason = format!(
+                "attempt {} starts in {left}{failure}{}",
+                u64::from(head.starts) + 1,
+                context.failure
+            );
             Why::new(WaitCause::Backoff, reason, run_now).ending(until)
         }
-        State::InLine => in_line(task, facts),
-        State::Blocked => match &facts.blocker {
+        State::InLine => in_line(task, context),
+        State::Blocked => match &context.blocker {
             Some(blocker) => behind(WaitCause::Predecessor, "it follows", blocker, head.pending as usize),
             // Its predecessors have ended, and the next sync of a worker notices that.
-            None => due(task, facts),
+            None => due(task, context),
         },
-        State::Delayed | State::Retrying | State::Waiting | State::Held | State::Ready => due(task, facts),
+        State::Delayed | State::Retrying | State::Waiting | State::Held | State::Ready => due(task, context),
     }
 }
 
@@ -148,9 +151,9 @@ pub fn deadlock(task: &Task) -> Why {
     Why::new(WaitCause::Key, "these tasks wait for each other, which is a deadlock", remedy)
 }
 
-fn given_up(task: &Task, facts: &Facts) -> Why {
+fn given_up(task: &Task, context: &WaitContext) -> Why {
     let other = if task.head.state == State::Dead { "delete" } else { "cancel" };
-    let signals = match &facts.suspect_signals[..] {
+    let signals = match &context.suspect_signals[..] {
         [] => String::new(),
         names => format!(
             "; a retry keeps its signals ({}): to replace a wrong one, retry with `--forget NAME`, \
@@ -159,13 +162,13 @@ fn given_up(task: &Task, facts: &Facts) -> Why {
         ),
     };
     let retry = || format!("fix the cause and retry the task {}, or {other} it{signals}", quoted(&task.id));
-    let reason = match &facts.live_children[..] {
-        [] => facts.failure.clone(),
+    let reason = match &context.live_children[..] {
+        [] => context.failure.clone(),
         children => {
-            format!("{}; until you {other} it, its children go on: {}", facts.failure, listed(children))
+            format!("{}; until you {other} it, its children go on: {}", context.failure, listed(children))
         }
     };
-    Why::new(WaitCause::GivenUp, reason, facts.advice.clone().unwrap_or_else(retry))
+    Why::new(WaitCause::GivenUp, reason, context.advice.clone().unwrap_or_else(retry))
 }
 
 /// The first names of a list, for a message.
@@ -181,25 +184,25 @@ pub fn listed(names: &[impl AsRef<str>]) -> String {
 }
 
 /// Of several checkpoints it names the one that an operator can do most about.
-fn suspended(task: &Task, facts: &Facts) -> Why {
+fn suspended(task: &Task, context: &WaitContext) -> Why {
     use CheckpointKind::{Call, First, Once, Signal, Sleep};
     let cancel = format!("wait, or cancel the task {}", quoted(&task.id));
     let rank = |kind| [Signal, First, Call, Once, Sleep].iter().position(|each| *each == kind);
-    let chosen = facts.pending.iter().min_by_key(|(_, pending)| (rank(pending.kind), pending.due));
-    let Some((name, pending)) = chosen else { return due(task, facts) };
-    let (shown, left) = (quoted(name), rounded(pending.due.saturating_sub(facts.now)));
+    let chosen = context.pending.iter().min_by_key(|(_, pending)| (rank(pending.kind), pending.due));
+    let Some((name, pending)) = chosen else { return due(task, context) };
+    let (shown, left) = (quoted(name), rounded(pending.due.saturating_sub(context.now)));
     let limit = if pending.due < NEVER { format!(", for {left} more") } else { String::new() };
     let awaited = awaited_by_timeout(name).unwrap_or(name);
-    let untaken = match &facts.untaken_signals[..] {
+    let untaken = match &context.untaken_signals[..] {
         [] => String::new(),
         names => format!("; it has got {}, for which it does not wait", listed(names)),
     };
-    let why = match (pending.kind, &facts.blocker) {
+    let why = match (pending.kind, &context.blocker) {
         _ if let Some(mailbox) = mailbox_of(awaited) => {
             let reason = format!("it waits for a message in the mailbox {}{limit}{untaken}", quoted(mailbox));
             Why::new(WaitCause::Signal, reason, format!("notify it, or {cancel}"))
         }
-        (Call, Some(child)) => return behind(WaitCause::Child, "it waits for", child, facts.pending.len()),
+        (Call, Some(child)) => return behind(WaitCause::Child, "it waits for", child, context.pending.len()),
         (Call, None) => {
             Why::new(WaitCause::Child, format!("it waits for the task {}", quoted(&pending.child)), cancel)
         }
@@ -224,7 +227,7 @@ fn suspended(task: &Task, facts: &Facts) -> Why {
         (Sleep, _) => Why::new(WaitCause::Sleep, format!("it sleeps at {shown}{limit}"), cancel),
     };
     let until = Deadline::new(pending.due).filter(|_| pending.due < NEVER);
-    why.about(name.to_string()).counting(Some(facts.pending.len()), None).ending(until)
+    why.about(name.to_string()).counting(Some(context.pending.len()), None).ending(until)
 }
 
 fn behind(cause: WaitCause, relation: &str, (other, why): &(Task, Why), count: usize) -> Why {
@@ -232,16 +235,16 @@ fn behind(cause: WaitCause, relation: &str, (other, why): &(Task, Why), count: u
     Why::new(cause, reason, &why.remedy).about(other.id.to_string()).counting(Some(count), None)
 }
 
-fn in_line(task: &Task, facts: &Facts) -> Why {
+fn in_line(task: &Task, context: &WaitContext) -> Why {
     let spec = &task.spec;
     let at_once = spec.at_once as usize;
     let line = match spec.given_key() {
         Some(key) => format!("key {}", quoted(key)),
         None => format!("debounced name {}", quoted(spec.bound_name().unwrap_or(&spec.unique))),
     };
-    let place = format!("it is number {} in the line of the {line}, which is held by", facts.ahead + 1);
-    let why = match &facts.blocker {
-        Some(holder) => behind(WaitCause::Key, &place, holder, facts.ahead),
+    let place = format!("it is number {} in the line of the {line}, which is held by", context.ahead + 1);
+    let why = match &context.blocker {
+        Some(holder) => behind(WaitCause::Key, &place, holder, context.ahead),
         None if at_once > 1 => Why::new(
             WaitCause::Key,
             format!("{place} {at_once} tasks"),
@@ -253,12 +256,12 @@ fn in_line(task: &Task, facts: &Facts) -> Why {
             "wait until that handler returns, or restart its worker",
         ),
     };
-    why.counting(Some(facts.ahead), Some(at_once))
+    why.counting(Some(context.ahead), Some(at_once))
 }
 
-fn lost(worker: WorkerId, facts: &Facts) -> Why {
-    let known = facts.silent.iter().find(|silent| silent.id == worker);
-    let name = known.map_or_else(|| format!("the worker {worker:x}"), WorkerFacts::name);
+fn lost(worker: WorkerId, context: &WaitContext) -> Why {
+    let known = context.silent.iter().find(|silent| silent.id == worker);
+    let name = known.map_or_else(|| format!("the worker {worker:x}"), WorkerStatus::name);
     let remedy = "another worker takes it over within a lease: start one if there is none";
     Why::new(WaitCause::WorkerLost, format!("{name} sends no heartbeats"), remedy)
         .about(format!("{worker:x}"))
@@ -274,9 +277,9 @@ fn with_others(first: Why, others: impl Iterator<Item = Why>) -> Why {
 }
 
 /// A task that only limits and workers keep waiting.
-fn due(task: &Task, facts: &Facts) -> Why {
-    let able = able_workers(task, facts);
-    let mut pauses = facts.limits.iter().filter_map(LimitFacts::if_paused);
+fn due(task: &Task, context: &WaitContext) -> Why {
+    let able = able_workers(task, context);
+    let mut pauses = context.limits.iter().filter_map(LimitStatus::if_paused);
     if let Some(first) = pauses.next() {
         return with_others(first, pauses.chain(able.err().map(|why| *why)));
     }
@@ -284,41 +287,42 @@ fn due(task: &Task, facts: &Facts) -> Why {
         Ok(able) => able,
         Err(why) => return *why,
     };
-    let has_room = able.iter().any(|worker| worker.is_idle);
-    let limits = || facts.limits.iter();
-    let throttled =
-        limits().filter_map(|limit| limit.if_throttled(facts.now, has_room)).max_by_key(|why| why.until);
-    let mut causes = limits().filter_map(|limit| limit.if_full(facts)).chain(throttled);
-    let of_workers = busy(task, facts, &able, has_room);
+    let has_capacity = able.iter().any(|worker| worker.is_idle);
+    let limits = || context.limits.iter();
+    let throttled = limits()
+        .filter_map(|limit| limit.if_throttled(context.now, has_capacity))
+        .max_by_key(|why| why.until);
+    let mut causes = limits().filter_map(|limit| limit.if_full(context)).chain(throttled);
+    let of_workers = busy(task, context, &able, has_capacity);
     match causes.next() {
         // When the hung runs have ended, the other causes may be gone too.
         Some(first) if first.cause == WaitCause::Hung => first,
         Some(first) => {
-            with_others(first, causes.chain((!has_room && !task.is_resident()).then_some(of_workers)))
+            with_others(first, causes.chain((!has_capacity && !task.is_resident()).then_some(of_workers)))
         }
         None => of_workers,
     }
 }
 
 /// The workers that may start a task, or why there are none.
-fn able_workers<'a>(task: &Task, facts: &'a Facts) -> Result<Vec<&'a WorkerFacts>, Box<Why>> {
+fn able_workers<'a>(task: &Task, context: &'a WaitContext) -> Result<Vec<&'a WorkerStatus>, Box<Why>> {
     let mut able: Vec<_> =
-        facts.workers.iter().filter(|worker| !worker.draining && worker.member.serves(task)).collect();
+        context.workers.iter().filter(|worker| !worker.draining && worker.member.serves(task)).collect();
     if able.is_empty() {
-        return Err(no_worker(task, &facts.workers).into());
+        return Err(no_worker(task, &context.workers).into());
     }
     let owner = task.head.worker;
     if able.iter().any(|worker| worker.id == owner) {
         able.retain(|worker| worker.id == owner);
-    } else if owner != 0 && facts.worker(owner).is_none() {
-        return Err(lost(owner, facts).into());
+    } else if owner != 0 && context.worker(owner).is_none() {
+        return Err(lost(owner, context).into());
     }
     let first = able[0];
     able.retain(|worker| worker.blocked_since().is_none());
-    if able.is_empty() { Err(stuck(first, facts.now).into()) } else { Ok(able) }
+    if able.is_empty() { Err(stuck(first, context.now).into()) } else { Ok(able) }
 }
 
-fn no_worker(task: &Task, workers: &[WorkerFacts]) -> Why {
+fn no_worker(task: &Task, workers: &[WorkerStatus]) -> Why {
     let (kind, group, version) = (quoted(&task.spec.kind), quoted(&task.head.group), task.spec.version);
     let members =
         || workers.iter().filter(|worker| !worker.draining && worker.member.group == task.head.group);
@@ -347,35 +351,38 @@ fn no_worker(task: &Task, workers: &[WorkerFacts]) -> Why {
     )
 }
 
-fn busy(task: &Task, facts: &Facts, able: &[&WorkerFacts], has_room: bool) -> Why {
-    let room: usize = able.iter().map(|worker| worker.concurrency()).sum();
+fn busy(task: &Task, context: &WaitContext, able: &[&WorkerStatus], has_capacity: bool) -> Why {
+    let capacity: usize = able.iter().map(|worker| worker.concurrency()).sum();
     let (state, remedy) = match able {
         _ if task.suspicion().share > 0 => (
             "workers died while they ran it, so it needs a worker with few other tasks".to_owned(),
             "wait, or add a worker",
         ),
-        _ if has_room || task.is_resident() => {
+        _ if has_capacity || task.is_resident() => {
             ("a worker has room, and is about to take more".to_owned(), "wait")
         }
         [owner] if task.spec.routing == Routing::Keyed => (
-            format!("its key belongs to {}, which is full with {room} at once", owner.name()),
+            format!("its key belongs to {}, which is full with {capacity} at once", owner.name()),
             "raise the concurrency, add workers, or enqueue such tasks with any_worker",
         ),
-        _ => (format!("its workers are full with {room} at once"), "add workers, or raise their concurrency"),
+        _ => (
+            format!("its workers are full with {capacity} at once"),
+            "add workers, or raise their concurrency",
+        ),
     };
-    let reason = format!("it is number {} in its queue; {state}", facts.ahead + 1);
-    let why = Why::new(WaitCause::Busy, reason, remedy).counting(Some(facts.ahead), Some(room));
-    if has_room || task.is_resident() {
+    let reason = format!("it is number {} in its queue; {state}", context.ahead + 1);
+    let why = Why::new(WaitCause::Busy, reason, remedy).counting(Some(context.ahead), Some(capacity));
+    if has_capacity || task.is_resident() {
         return why;
     }
     let mut all = Holders::default();
     able.iter()
-        .filter_map(|worker| facts.load.by_worker.get(&worker.id))
+        .filter_map(|worker| context.load.by_worker.get(&worker.id))
         .for_each(|holders| all.merge(holders));
-    with_holders(why, &all, room as u64, facts)
+    with_holders(why, &all, capacity as u64, context)
 }
 
-impl WorkerFacts {
+impl WorkerStatus {
     /// Since when its event loop is blocked, if it is.
     #[must_use]
     pub fn blocked_since(&self) -> Option<u64> {
@@ -393,7 +400,7 @@ impl WorkerFacts {
     }
 }
 
-impl LimitFacts {
+impl LimitStatus {
     /// What it limits and the name of that; nothing for the pool.
     fn parts(&self) -> Option<(&'static str, SmolStr)> {
         let (letter, name) = keys::split_tenant(&self.name).0.split_first()?;
@@ -431,7 +438,7 @@ impl LimitFacts {
         })
     }
 
-    fn if_full(&self, facts: &Facts) -> Option<Why> {
+    fn if_full(&self, context: &WaitContext) -> Option<Why> {
         let name = self.name();
         let running = self.account.running + self.elsewhere.running;
         let most = self.limit.running?;
@@ -442,8 +449,8 @@ impl LimitFacts {
         let why =
             self.why(WaitCause::RunningLimit, reason, format!("wait, or raise the running limit of {name}"));
         let why = why.counting(Some(running as usize), Some(most as usize));
-        Some(match facts.load.by_limit.get(&self.name) {
-            Some(holders) => with_holders(why, holders, most, facts),
+        Some(match context.load.by_limit.get(&self.name) {
+            Some(holders) => with_holders(why, holders, most, context),
             None => why,
         })
     }
@@ -464,8 +471,8 @@ impl LimitFacts {
         Some(why.counting(None, Some(most as usize)))
     }
 
-    /// A rate allows a start for a moment, again and again. If workers have room, it is still the cause then.
-    fn if_throttled(&self, now: u64, has_room: bool) -> Option<Why> {
+    /// A rate allows a start for a moment, again and again. If workers have capacity, it is still the cause then.
+    fn if_throttled(&self, now: u64, has_capacity: bool) -> Option<Why> {
         let (name, rate, waiting) =
             (self.name(), self.limit.rate?, self.account.waiting + self.elsewhere.waiting);
         let next = self.account.next.saturating_sub(self.bounds.as_ref()?.tolerance).div_ceil(1_000);
@@ -473,6 +480,6 @@ impl LimitFacts {
             format!("{name} may start {} in {}, and has {waiting} waiting", rate.count, rounded(rate.per));
         let why = self.why(WaitCause::RateLimit, reason, format!("wait, or raise the rate of {name}"));
         let (count, limit) = (Some(waiting as usize), Some(rate.count as usize));
-        (next > now || has_room).then(|| why.counting(count, limit).ending(Deadline::new(next.max(now))))
+        (next > now || has_capacity).then(|| why.counting(count, limit).ending(Deadline::new(next.max(now))))
     }
 }

@@ -17,7 +17,7 @@ letters! {
     DEMAND = b'Z';
     FAILING = b'E';
     FOLLOWERS = b'f';
-    GROUP_LANE = b'g';
+    GROUP_QUEUES = b'g';
     HEAD = b'j';
     HOLDS = b'h';
     IDLE = b'i';
@@ -31,7 +31,7 @@ letters! {
     OWN_ID = b'N';
     PARTS = b'q';
     PAUSE = b'!';
-    PLACE = b'W';
+    LOCATION = b'W';
     ROUTE_TABLE = b't';
     SERVED = b'K';
     SESSION = b'w';
@@ -44,5 +44,5 @@ letters! {
     TOKEN = b'O';
     TURNS = b't';
     UNIQUE = b'n';
-    WORKER_LANE = b'w';
+    WORKER_QUEUES = b'w';
 }

@@ -57,8 +57,8 @@ impl Machine<'_> {
         self.put_part(task, part::FAILURES, attempts::append(stored, failure));
         if let Some(error) = error {
             self.put_part(task, part::ERROR, error.clone());
-        } else if let Some(place) = self.get(&keys::place(worker)) {
-            self.put_part(task, attempts::place_part(number), [number.encode(), place].concat().into());
+        } else if let Some(location) = self.get(&keys::location(worker)) {
+            self.put_part(task, attempts::location_part(number), [number.encode(), location].concat().into());
         }
         self.tally(task, |tally| if crashed { tally.crashed_total += 1 } else { tally.failed_total += 1 });
     }

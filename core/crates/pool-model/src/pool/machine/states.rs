@@ -97,7 +97,7 @@ impl Machine<'_> {
         }
     }
 
-    /// The worker in whose lane a task belongs; 0 if it has none.
+    /// The worker in whose queue prefix a task belongs; 0 if it has none.
     pub(super) fn route(&self, task: &Task) -> WorkerId {
         if !matches!(task.spec.routing, Routing::Keyed | Routing::Resident) {
             return 0;

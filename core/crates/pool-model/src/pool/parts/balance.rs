@@ -9,7 +9,7 @@ mod targets;
 use bytes::Bytes;
 use ponos_model::parts::index_of;
 
-use super::grant::{Ledger, RATE, RUNNING, Units, WAITING, Whole};
+use super::grant::{Ledger, RATE, RUNNING, TotalLimit, Units, WAITING};
 use crate::pool::command::Grant;
 use crate::pool::records::Account;
 use crate::pool::wire::Wire;
@@ -98,9 +98,11 @@ impl Survey {
 
     /// Whether the whole limit lets the arriving tasks wait. A part that has not answered counts as empty.
     #[must_use]
-    pub fn has_room(&self) -> bool {
+    pub fn has_capacity(&self) -> bool {
         let waiting: u64 = self.parts.iter().flatten().map(|part| part.account.waiting + part.arriving).sum();
-        Whole::of(&self.limit()).and_then(|whole| whole.units[WAITING]).is_none_or(|most| waiting <= most)
+        TotalLimit::of(&self.limit())
+            .and_then(|total| total.units[WAITING])
+            .is_none_or(|most| waiting <= most)
     }
 
     /// The first writes of a change to this limit. [`Survey::balance`] does the rest, in any client.
@@ -118,17 +120,17 @@ impl Survey {
         if !installs.is_empty() {
             return installs;
         }
-        let Some(whole) = Whole::of(&newest.1) else { return self.forget() };
+        let Some(total) = TotalLimit::of(&newest.1) else { return self.forget() };
         let drafts =
-            self.ledgers().map(|(index, reading, ledger)| self.draft(&whole, index, reading, ledger));
+            self.ledgers().map(|(index, reading, ledger)| self.draft(&total, index, reading, ledger));
         let mut drafts: Vec<_> = drafts.collect();
         receive(&mut drafts, self.now);
-        if !self.issue(&whole, &mut drafts) {
+        if !self.issue(&total, &mut drafts) {
             targets::stretch_turns(&mut drafts);
-            let targets = targets::of(&whole, &drafts, self.now);
+            let targets = targets::of(&total, &drafts, self.now);
             give(&mut drafts, &targets);
         }
-        drafts.into_iter().filter_map(|draft| self.finish(&whole, draft)).collect()
+        drafts.into_iter().filter_map(|draft| self.finish(&total, draft)).collect()
     }
 
     fn write(&self, reading: &Reading) -> Grant {
@@ -143,12 +145,12 @@ impl Survey {
     /// Gives each part that lacks this edition a ledger without units.
     fn install(&self, edition: &(u64, Bytes)) -> Writes {
         let (version, limit) = edition.clone();
-        let whole = Whole::of(&limit);
+        let total = TotalLimit::of(&limit);
         let empty = Ledger { version, limit, ..Ledger::default() };
         let mut writes = Vec::new();
         for (index, reading, ledger) in self.ledgers() {
-            if ledger.map_or_else(|| whole.is_some(), |ledger| ledger.edition() != *edition) {
-                let row = whole.as_ref().map(|whole| whole.row(&empty, index, self.parts.len()));
+            if ledger.map_or_else(|| total.is_some(), |ledger| ledger.edition() != *edition) {
+                let row = total.as_ref().map(|total| total.row(&empty, index, self.parts.len()));
                 writes.push((
                     index,
                     Grant { ledger: empty.encode(), row: row.unwrap_or_default(), ..self.write(reading) },
@@ -166,16 +168,16 @@ impl Survey {
 
     fn draft<'a>(
         &self,
-        whole: &Whole,
+        total: &TotalLimit,
         index: usize,
         reading: &'a Reading,
         ledger: Option<Ledger>,
     ) -> Draft<'a> {
         let ledger = ledger.unwrap_or_default();
-        let interval = whole.bounds_of(&ledger).interval;
-        let is_in_use = reading.account.next + self.delay > self.now && whole.can_start(&ledger);
+        let interval = total.bounds_of(&ledger).interval;
+        let is_in_use = reading.account.next + self.delay > self.now && total.can_start(&ledger);
         // At a high rate, more tasks start before the write. It would never succeed without a margin for them.
-        let has_margin = is_in_use && whole.units[RATE].is_some() && interval <= self.delay;
+        let has_margin = is_in_use && total.units[RATE].is_some() && interval <= self.delay;
         let next = reading.account.next.max(self.now) + if has_margin { self.delay + interval } else { 0 };
         Draft {
             index,
@@ -190,14 +192,14 @@ impl Survey {
     }
 
     /// Issues the units of a new limit, and returns whether it did. Tasks from before it get theirs first, so it waits until they fit.
-    fn issue(&self, whole: &Whole, drafts: &mut [Draft<'_>]) -> bool {
+    fn issue(&self, total: &TotalLimit, drafts: &mut [Draft<'_>]) -> bool {
         if !self.is_complete() {
             return false;
         }
         let count = drafts.len();
         let issuer = index_of(&self.name, count);
         let mut has_issued = false;
-        for (sort, all) in whole.units.into_iter().enumerate() {
+        for (sort, all) in total.units.into_iter().enumerate() {
             let Some(all) = all.filter(|all| *all > drafts[issuer].ledger.issued[sort]) else { continue };
             if drafts[issuer].ledger.peers.iter().any(|peer| peer.given[sort] > 0) {
                 // They were issued before, and a failover has lost that write.
@@ -211,7 +213,7 @@ impl Survey {
             drafts[issuer].ledger.issued[sort] = all;
             if sort == RATE {
                 let latest = drafts.iter().map(|draft| draft.next).fold(0, u64::max);
-                drafts[issuer].next = latest.min(self.now + whole.refill_time());
+                drafts[issuer].next = latest.min(self.now + total.refill_time());
             }
             for distance in 1..count {
                 let index = (issuer + distance) % count;
@@ -220,18 +222,18 @@ impl Survey {
                 drafts[issuer].give(index, sort, amount);
             }
             if sort == RUNNING {
-                drafts[issuer].ledger.permits = drafts[issuer].ledger.held(RUNNING);
+                drafts[issuer].ledger.permits = drafts[issuer].ledger.granted(RUNNING);
             }
         }
         has_issued
     }
 
-    fn finish(&self, whole: &Whole, draft: Draft<'_>) -> Option<(usize, Grant)> {
+    fn finish(&self, total: &TotalLimit, draft: Draft<'_>) -> Option<(usize, Grant)> {
         let Draft { index, reading, before, mut ledger, next_ceiling, next, .. } = draft;
         let mut others = self.parts.iter().enumerate().filter(|(other, _)| *other != index);
         let is_other_blocked = others.any(|(_, part)| part.as_ref().is_some_and(|part| part.is_blocked));
         let has_tasks = reading.account.waiting + reading.account.running > 0;
-        ledger.is_contended = is_other_blocked && has_tasks && whole.can_start(&ledger);
+        ledger.is_contended = is_other_blocked && has_tasks && total.can_start(&ledger);
         if ledger == before {
             return None;
         }
@@ -240,19 +242,19 @@ impl Survey {
         let gives = |sort: usize| given(&ledger, sort) > given(&before, sort);
         // Units that it gives away must still be unused at the write.
         let ceiling =
-            |sort: usize, used: u64| if gives(sort) { ledger.held(sort).max(used) } else { NO_CEILING };
+            |sort: usize, used: u64| if gives(sort) { ledger.granted(sort).max(used) } else { NO_CEILING };
         let mut write = self.write(reading);
         write.ceiling.running = ceiling(RUNNING, reading.account.running);
         write.ceiling.waiting = ceiling(WAITING, reading.account.waiting);
-        if gives(RATE) || ledger.held(RATE) != before.held(RATE) {
+        if gives(RATE) || ledger.granted(RATE) != before.granted(RATE) {
             write.ceiling.next = next_ceiling;
             write.next = next;
         }
-        if whole.can_start(&ledger) != whole.can_start(&before) {
+        if total.can_start(&ledger) != total.can_start(&before) {
             ledger.first_next = next;
-            ledger.since = next.saturating_sub(whole.bounds_of(&ledger).tolerance).max(self.now);
+            ledger.since = next.saturating_sub(total.bounds_of(&ledger).tolerance).max(self.now);
         }
-        write.row = whole.row(&ledger, index, self.parts.len());
+        write.row = total.row(&ledger, index, self.parts.len());
         write.ledger = ledger.encode();
         Some((index, write))
     }
@@ -288,7 +290,7 @@ fn receive(drafts: &mut [Draft<'_>], now: u64) {
             let Some(draft) = drafts.iter_mut().find(|draft| draft.index == theirs.part as usize) else {
                 continue;
             };
-            let kept = draft.ledger.held(RATE);
+            let kept = draft.ledger.granted(RATE);
             let own = draft.ledger.peer(other);
             let added = theirs.given[RATE].saturating_sub(own.received[RATE]);
             for sort in [RUNNING, WAITING, RATE] {
@@ -310,11 +312,11 @@ fn receive(drafts: &mut [Draft<'_>], now: u64) {
 fn give(drafts: &mut [Draft<'_>], targets: &[Units]) {
     for sort in [RUNNING, WAITING, RATE] {
         let lack = |(draft, target): (&Draft<'_>, &Units)| {
-            (draft.index, target[sort].saturating_sub(draft.ledger.held(sort)))
+            (draft.index, target[sort].saturating_sub(draft.ledger.granted(sort)))
         };
         let mut lacks: Vec<_> = drafts.iter().zip(targets).map(lack).collect();
         for (draft, target) in drafts.iter_mut().zip(targets) {
-            let mut spare = draft.ledger.held(sort).saturating_sub(target[sort].max(draft.used(sort)));
+            let mut spare = draft.ledger.granted(sort).saturating_sub(target[sort].max(draft.used(sort)));
             for (receiver, lack) in &mut lacks {
                 let amount = spare.min(*lack);
                 draft.give(*receiver, sort, amount);
@@ -324,6 +326,6 @@ fn give(drafts: &mut [Draft<'_>], targets: &[Units]) {
         }
     }
     for (draft, target) in drafts.iter_mut().zip(targets) {
-        draft.ledger.permits = draft.ledger.held(RUNNING).min(target[RUNNING]);
+        draft.ledger.permits = draft.ledger.granted(RUNNING).min(target[RUNNING]);
     }
 }

@@ -237,7 +237,7 @@ fn a_giver_that_has_lost_its_write_is_mended() {
 fn one_part_can_fill_a_whole_queue() {
     let mut world = World::new(Limit { waiting: Some(100), ..Limit::default() }, [0, 7, 0, 0, 0]);
     world.parts[0].reading.arriving = 94;
-    assert!(!world.survey().has_room());
+    assert!(!world.survey().has_capacity());
     world.parts[0].reading.arriving = 93;
     world.settle();
     assert_eq!(world.parts[0].bounds.as_ref().unwrap().waiting, 93);

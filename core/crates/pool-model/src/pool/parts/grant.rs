@@ -119,7 +119,7 @@ impl Pace {
 impl Ledger {
     /// The units of one sort that it has now.
     #[must_use]
-    pub fn held(&self, sort: usize) -> u64 {
+    pub fn granted(&self, sort: usize) -> u64 {
         let received: u64 = self.peers.iter().map(|peer| peer.received[sort]).sum();
         let given = self.peers.iter().map(|peer| peer.given[sort]).sum();
         (self.issued[sort] + received).saturating_sub(given)
@@ -141,7 +141,7 @@ impl Ledger {
 }
 
 /// A whole limit, in units.
-pub(super) struct Whole {
+pub(super) struct TotalLimit {
     bounds: Bounds,
     /// The limit as the user has set it, which follows the bounds in each row.
     packed: Bytes,
@@ -149,7 +149,7 @@ pub(super) struct Whole {
     pub(super) units: [Option<u64>; 3],
 }
 
-impl Whole {
+impl TotalLimit {
     /// `None` for a limit that is removed.
     pub(super) fn of(limit: &Bytes) -> Option<Self> {
         let mut packed = limit.clone();
@@ -173,17 +173,17 @@ impl Whole {
         let [running, waiting, rate] = self.units;
         let mut bounds = Bounds {
             running: running.map_or(NEVER, |_| ledger.permits),
-            waiting: waiting.map_or(NEVER, |_| ledger.held(WAITING)),
+            waiting: waiting.map_or(NEVER, |_| ledger.granted(WAITING)),
             // A rate that never blocks, so that the account has the time of the last start.
             interval: 1,
             tolerance: NEVER,
             ..self.bounds
         };
-        match (rate, ledger.held(RATE)) {
+        match (rate, ledger.granted(RATE)) {
             (None, _) => {}
             (Some(_), 0) => bounds.running = 0,
-            (Some(all), held) => {
-                bounds.interval = (self.bounds.interval * all).div_ceil(held);
+            (Some(all), granted) => {
+                bounds.interval = (self.bounds.interval * all).div_ceil(granted);
                 bounds.tolerance = self.refill_time().saturating_sub(bounds.interval);
             }
         }
@@ -198,13 +198,13 @@ impl Whole {
     pub(super) fn row(&self, ledger: &Ledger, index: usize, parts: usize) -> Bytes {
         let [running, _, rate] = self.units;
         let has_all = running.is_none_or(|all| ledger.permits >= all)
-            && rate.is_none_or(|all| ledger.held(RATE) >= all);
+            && rate.is_none_or(|all| ledger.granted(RATE) >= all);
         let is_stopped = self.bounds.paused || running == Some(0);
         let period = if has_all || is_stopped { 0 } else { self.ask_period(parts) };
         let pace = Pace {
             period: period as u32,
             phase: (period * index as u64 / parts as u64) as u32,
-            is_yielding: ledger.permits < ledger.held(RUNNING),
+            is_yielding: ledger.permits < ledger.granted(RUNNING),
             is_contended: ledger.is_contended,
         };
         pace.behind(&[self.bounds_of(ledger).encode(), self.packed.clone()].concat())

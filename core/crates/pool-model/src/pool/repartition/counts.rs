@@ -56,9 +56,9 @@ fn limit_archives(sources: &[Source], parts: &mut [MemoryStore]) {
         return;
     }
     let is_default = archives.iter().all(|archive| archive.limit == DEFAULT_ARCHIVE_BYTES);
-    let whole: u64 = archives.iter().map(|archive| archive.limit.min(NEVER)).sum();
+    let total: u64 = archives.iter().map(|archive| archive.limit.min(NEVER)).sum();
     let share =
-        if is_default { DEFAULT_ARCHIVE_BYTES } else { whole.min(NEVER).div_ceil(parts.len() as u64) };
+        if is_default { DEFAULT_ARCHIVE_BYTES } else { total.min(NEVER).div_ceil(parts.len() as u64) };
     for part in parts {
         let mut archive: Archive = part.record(keys::ARCHIVE).unwrap_or_default();
         // A part that has got more than its share keeps it, until a worker sets the limit.

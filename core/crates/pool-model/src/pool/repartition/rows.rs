@@ -30,7 +30,7 @@ const OBSOLETE: &[u8] = &[
     history::COPY[0],
     letter::SESSION,
     letter::SERVED,
-    letter::PLACE,
+    letter::LOCATION,
     letter::IDLE,
     letter::SIGNALS,
 ];

@@ -35,7 +35,7 @@ const SINGLE_BYTES: &[Group<u8>] = &[
     ("Spec", &[("KIND_SEPARATOR", records::KIND_SEPARATOR as u8), ("OWN_ID", records::OWN_ID)]),
     // It is never stored, so it is not among the tags that are read.
     ("State", &[("New", State::New as u8)]),
-    ("Task", &[("NEWS", task::NEWS as u8), ("SHADOW_MARK", task::SHADOW_MARK as u8)]),
+    ("Task", &[("NEWS", task::UPDATES as u8), ("SHADOW_MARK", task::SHADOW_MARK as u8)]),
 ];
 
 const BYTE_STRINGS: &[Group<&[u8]>] = &[
@@ -43,8 +43,8 @@ const BYTE_STRINGS: &[Group<&[u8]>] = &[
     ("History", by_name!(history: COPY KEY)),
     ("Key", by_name!(keys: AGE_CURSORS EXTENSION HEADER LAST MEMBERS NOTES OTHER_RETENTION POOL PRIORITIES)),
     ("Key", by_name!(keys: FIRST HOLDERS_SUFFIX RESIDENTS ROUTED SCHEDULES SETTINGS SUSPENDED TIMERS)),
-    ("Part", by_name!(part: CHECKPOINT CHILD DECLINED ERROR FAILURES INBOX INPUT KEPT LOG MESSAGE PLACE)),
-    ("Part", by_name!(part: NEWS PROGRESS SHARED_INPUT STEP SUMMARY TRANSIENT)),
+    ("Part", by_name!(part: CHECKPOINT CHILD DECLINED ERROR FAILURES INBOX INPUT KEPT LOG MESSAGE LOCATION)),
+    ("Part", by_name!(part: UPDATES PROGRESS SHARED_INPUT STEP SUMMARY TRANSIENT)),
     ("Key", by_name!(keys: ARCHIVE DEAD_CURSOR)),
     ("Part", by_name!(part: CLOSED COMPENSATES DEAD_LETTER MAILBOX STEP_FAILURE)),
     (

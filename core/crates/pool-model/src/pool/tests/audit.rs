@@ -143,7 +143,7 @@ pub(super) fn check(pool: &Traffic) {
 }
 
 /// A ready task that no limit blocks, and an idle worker that could start it.
-pub(super) fn unused_room(pool: &Traffic) -> Option<(Task, u64)> {
+pub(super) fn unused_capacity(pool: &Traffic) -> Option<(Task, u64)> {
     let is_free = |name: &Key| {
         let (bounds, account) = limit(pool, name);
         bounds.is_none_or(|it| {
@@ -156,9 +156,10 @@ pub(super) fn unused_room(pool: &Traffic) -> Option<(Task, u64)> {
         let served =
             pool.record::<super::super::records::Served>(&keys::key(b'K').number(worker).then(&*class.kind));
         let is_its_lane = class.worker.map_or(class.group == session.group, |owner| owner == worker);
-        let has_room = !session.idle.is_empty() && (class.mode == RESIDENT || class.mode <= session.suspects);
+        let has_capacity =
+            !session.idle.is_empty() && (class.mode == RESIDENT || class.mode <= session.suspects);
         is_its_lane
-            && has_room
+            && has_capacity
             && served.is_some_and(|served| (served.lowest..=served.highest).contains(&class.version))
     };
     let mut ready = tasks(pool).into_iter().filter(|task| {

@@ -76,12 +76,12 @@ fn places_of_flags() -> String {
         |head| head.key_limit = records::KeyLimit::Shared,
         |head| head.counts_for_pool = true,
     ];
-    let places = flags.map(|set_flag| {
+    let locations = flags.map(|set_flag| {
         let mut head = Head { state: State::Done, ..Head::default() };
         set_flag(&mut head);
         head.encode().iter().position(|byte| *byte == 1).unwrap_or(0).to_string()
     });
-    places.join(" ")
+    locations.join(" ")
 }
 
 fn member() -> Member {

@@ -107,13 +107,14 @@ impl Pool {
     }
 
     /// Lets a worker end what it claims until it gets nothing. Returns the tasks in the order of their starts.
-    fn work(&mut self, worker: WorkerId, room: u32) -> Vec<Task> {
+    fn work(&mut self, worker: WorkerId, capacity: u32) -> Vec<Task> {
         let profile = self.traffic.profile(worker);
         let mut started = Vec::new();
         let mut ends = Vec::new();
         loop {
             let number = self.traffic.record::<Session>(&keys::session(worker)).expect("a member").number + 1;
-            let sync = Sync { worker, number, profile, room, suspects: SUSPECTS, ends, ..Sync::default() };
+            let sync =
+                Sync { worker, number, profile, capacity, suspects: SUSPECTS, ends, ..Sync::default() };
             let Reply::Synced(synced) = self.apply(&Command::Sync(sync)) else { panic!("it is refused") };
             let tasks: Vec<_> =
                 synced.claimed.into_iter().filter_map(|it| Task::decode(it.id, it.head)).collect();

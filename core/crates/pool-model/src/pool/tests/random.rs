@@ -36,7 +36,7 @@ impl Watched {
             let claimed = synced.claimed.iter().filter(|_| !sync.recovers);
             let tasks: Vec<_> =
                 claimed.filter_map(|task| Task::decode(task.id.clone(), task.head.clone())).collect();
-            assert!(tasks.iter().filter(|task| !task.is_resident()).count() <= sync.room as usize);
+            assert!(tasks.iter().filter(|task| !task.is_resident()).count() <= sync.capacity as usize);
             for task in tasks {
                 assert!(task.head.fence > std::mem::replace(&mut self.fence, task.head.fence), "fences rise");
                 assert!(commands.len() > 1 || !audit::is_paused(&self.pool, &task), "{task:?} is paused");
@@ -75,7 +75,7 @@ impl Watched {
 
     /// Whether a task waits beside an idle worker because one of its limits is reserved for a better task, for a moment.
     fn has_reservation(&self) -> bool {
-        let Some((task, _)) = audit::unused_room(&self.pool) else { return false };
+        let Some((task, _)) = audit::unused_capacity(&self.pool) else { return false };
         let ends_at = |time| {
             let timer = keys::TIMERS.to_vec().number(time).then(b"L");
             keys::limits_of(&task)
@@ -85,9 +85,9 @@ impl Watched {
         (self.pool.now + 1..=self.pool.now + RESERVED).any(ends_at)
     }
 
-    /// Lets each worker with room sync once, and then only those that are called. No task may be left beside an idle worker.
+    /// Lets each worker with capacity sync once, and then only those that are called. No task may be left beside an idle worker.
     fn check_wake_ups(&mut self, add: &Command) {
-        let sync = |room| Sync { room, ..Sync::default() };
+        let sync = |capacity| Sync { capacity, ..Sync::default() };
         self.called = self.pool.store.heartbeats.keys().copied().collect();
         for is_first in [true, false] {
             loop {
@@ -109,7 +109,7 @@ impl Watched {
                     None => break,
                 }
             }
-            assert_eq!(audit::unused_room(&self.pool), None);
+            assert_eq!(audit::unused_capacity(&self.pool), None);
             if is_first {
                 self.apply(std::slice::from_ref(add));
             }
@@ -121,7 +121,7 @@ impl Watched {
         let workers = self.pool.store.heartbeats.keys();
         let mut commands: Vec<_> = workers
             .map(|worker| {
-                Command::Leave(Leave { worker: *worker, beat: NEVER, crashed: true, place: "pod".into() })
+                Command::Leave(Leave { worker: *worker, beat: NEVER, crashed: true, location: "pod".into() })
             })
             .collect();
         let limits = self.pool.store.tables[Table::Limits as usize].keys();
@@ -169,7 +169,7 @@ impl Watched {
                     ending: Ending::Done,
                     ..End::default()
                 };
-                self.sync(worker, Sync { room: 500, ends: own.map(end).collect(), ..Sync::default() });
+                self.sync(worker, Sync { capacity: 500, ends: own.map(end).collect(), ..Sync::default() });
             }
             if tasks.is_empty()
                 && self.pool.entries(keys::TIMERS).is_empty()

@@ -63,18 +63,18 @@ impl Pool {
     }
 
     /// The ids that a worker claims after these ends.
-    fn sync(&mut self, worker: WorkerId, room: u32, ends: Vec<End>) -> String {
+    fn sync(&mut self, worker: WorkerId, capacity: u32, ends: Vec<End>) -> String {
         let number = self.0.record::<Session>(&keys::session(worker)).expect("a member").number + 1;
         let profile = self.0.profile(worker);
-        let sync = Sync { worker, number, room, suspects: SUSPECTS, profile, ends, ..Sync::default() };
+        let sync = Sync { worker, number, capacity, suspects: SUSPECTS, profile, ends, ..Sync::default() };
         let Reply::Synced(synced) = self.apply(Command::Sync(sync)).replies.remove(0) else {
             panic!("it is refused")
         };
         synced.claimed.iter().map(|task| task.id.as_str()).collect::<Vec<_>>().join(" ")
     }
 
-    fn claim(&mut self, worker: WorkerId, room: u32) -> String {
-        self.sync(worker, room, Vec::new())
+    fn claim(&mut self, worker: WorkerId, capacity: u32) -> String {
+        self.sync(worker, capacity, Vec::new())
     }
 
     fn state(&self, id: &str) -> State {
@@ -120,7 +120,7 @@ fn a_new_task_wakes_one_idle_worker_and_that_one_wakes_the_next() {
 }
 
 #[test]
-fn a_task_that_one_limit_blocks_takes_no_room_of_another() {
+fn a_task_that_one_limit_blocks_takes_no_capacity_of_another() {
     let mut pool = Pool::new(2);
     pool.limit(keys::kind_limit("kind"), Limit { running: Some(3), ..Limit::default() });
     pool.limit(keys::tenant_limit("a"), Limit { running: Some(1), ..Limit::default() });
@@ -213,8 +213,8 @@ fn fences_rise_also_after_the_engine_has_lost_writes() {
 }
 
 #[test]
-fn a_task_waits_only_if_its_run_has_seen_all_news_and_the_engine_has_all_its_checkpoints() {
-    let seen = |count, news| Seen { count, news };
+fn a_task_waits_only_if_its_run_has_seen_all_updates_and_the_engine_has_all_its_checkpoints() {
+    let seen = |count, updates| Seen { count, updates };
     let cases = [(seen(1, 1), State::Waiting), (seen(1, 0), State::Ready), (seen(2, 1), State::Ready)];
     for (seen, state) in cases {
         let mut pool = Pool::new(1);

@@ -26,14 +26,14 @@ impl Traffic {
         let lingers = self.one_in(10);
         let task = self.task(claim.id.clone());
         let summary = task.and_then(|task| self.record::<Summary>(&keys::parts(&task).then(part::SUMMARY)));
-        let Summary { count, news, .. } = summary.unwrap_or_default();
+        let Summary { count, updates, .. } = summary.unwrap_or_default();
         let seen = Seen {
             count: count + u32::from(self.one_in(9)),
-            news: news.saturating_sub(self.one_in(5).into()),
+            updates: updates.saturating_sub(self.one_in(5).into()),
         };
         if self.one_in(6) {
             let signals = (0..self.below(3)).map(|_| (self.checkpoint_name(), self.value())).collect();
-            let value = Restart { news: seen.news, body: self.value(), signals }.encode();
+            let value = Restart { updates: seen.updates, body: self.value(), signals }.encode();
             return End { claim, ending: Ending::Again, lingers, value, ..End::default() };
         }
         let at = if self.one_in(2) { NEVER } else { self.now + self.below(3_000) };

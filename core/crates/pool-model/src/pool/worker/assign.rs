@@ -48,12 +48,12 @@ pub fn owners(slots: Range<SlotId>, candidates: &[Candidate]) -> Vec<Option<Work
     let total: u64 = candidates.iter().map(|candidate| u64::from(candidate.weight)).sum();
     let count = u64::from(slots.end - slots.start);
     let most = |weight: u32| (count * BOUND * u64::from(weight)).div_ceil(4 * total.max(1));
-    let mut room: Vec<u64> = candidates.iter().map(|candidate| most(candidate.weight)).collect();
+    let mut capacity: Vec<u64> = candidates.iter().map(|candidate| most(candidate.weight)).collect();
     let mut owner = |slot: SlotId| {
         let near = |at: &usize| (distance(slot, candidates[*at].node), candidates[*at]);
-        let free = (0..candidates.len()).filter(|at| room[*at] > 0);
+        let free = (0..candidates.len()).filter(|at| capacity[*at] > 0);
         let (at, _) = free.map(|at| (at, near(&at))).min_by(|(_, one), (_, other)| compare(one, other))?;
-        room[at] -= 1;
+        capacity[at] -= 1;
         Some(candidates[at].node)
     };
     slots.map(&mut owner).collect()

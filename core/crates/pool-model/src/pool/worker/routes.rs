@@ -66,7 +66,7 @@ pub fn compute(slots: SlotId, members: &[(WorkerId, Member)]) -> Vec<(Bytes, Byt
     rows
 }
 
-/// The number of workers in two bytes, their ids, and for each slot the place of its worker in two bytes.
+/// The number of workers in two bytes, their ids, and for each slot the index of its worker in two bytes.
 fn table(slots: SlotId, workers: &[Candidate]) -> Bytes {
     let mut table = Vec::new();
     table.put_u16(workers.len() as u16);
@@ -84,8 +84,8 @@ pub fn owner(get: impl Fn(&[u8]) -> Option<Bytes>, group: &str, spec: &Spec) -> 
         ranges.iter().find(|((lowest, highest), _)| (lowest..=highest).contains(&&spec.version))?;
     let table = get(&route_table(*number))?;
     let short = |at: usize| Some(usize::from(u16::from_be_bytes(*table.get(at..)?.first_chunk()?)));
-    let place = short(2 + 8 * short(0)? + 2 * spec.slot as usize)?;
-    Some(split(b"", table.get(2 + 8 * place..)?).0)
+    let index = short(2 + 8 * short(0)? + 2 * spec.slot as usize)?;
+    Some(split(b"", table.get(2 + 8 * index..)?).0)
 }
 
 /// How many slots a worker has, in the table that gives it the most.
@@ -94,9 +94,9 @@ pub fn slots_of(worker: WorkerId, rows: &[(Bytes, Bytes)]) -> usize {
     let count = |(key, table): &(Bytes, Bytes)| {
         let (workers, rest) =
             table.split_first_chunk().filter(|_| key.starts_with(&[letter::ROUTE_TABLE]))?;
-        let (ids, places) = rest.split_at_checked(8 * usize::from(u16::from_be_bytes(*workers)))?;
-        let place = ids.chunks(8).position(|id| id == worker.to_be_bytes())? as u16;
-        Some(places.chunks(2).filter(|each| *each == place.to_be_bytes()).count())
+        let (ids, indexes) = rest.split_at_checked(8 * usize::from(u16::from_be_bytes(*workers)))?;
+        let index = ids.chunks(8).position(|id| id == worker.to_be_bytes())? as u16;
+        Some(indexes.chunks(2).filter(|each| *each == index.to_be_bytes()).count())
     };
     rows.iter().filter_map(count).max().unwrap_or(0)
 }

@@ -31,12 +31,12 @@ function machine.checkpoint(task, title)
 end
 
 function machine.summary(task)
-  local count, bytes, news, keeps = record('<Summary>', task.has_parts == 1 and get(parts_of(task) .. '<Part.SUMMARY>'))
-  return { count = count or 0, bytes = bytes or 0, news = news or 0, keeps = keeps or 0 }
+  local count, bytes, updates, keeps = record('<Summary>', task.has_parts == 1 and get(parts_of(task) .. '<Part.SUMMARY>'))
+  return { count = count or 0, bytes = bytes or 0, updates = updates or 0, keeps = keeps or 0 }
 end
 
 local function put_summary(task, summary)
-  put_part(task, '<Part.SUMMARY>', pack('<Summary>', summary.count, summary.bytes, summary.news, summary.keeps))
+  put_part(task, '<Part.SUMMARY>', pack('<Summary>', summary.count, summary.bytes, summary.updates, summary.keeps))
 end
 
 function machine.put_checkpoint(task, title, new)
@@ -97,20 +97,20 @@ commands[<Command.Record>] = function(command)
   return '<Reply.Done>'
 end
 
-function machine.add_news(task, title)
+function machine.add_update(task, title)
   local summary = machine.summary(task)
-  summary.news = summary.news + 1
-  put_part(task, '<Part.NEWS>' .. number(summary.news), title)
+  summary.updates = summary.updates + 1
+  put_part(task, '<Part.UPDATES>' .. number(summary.updates), title)
   put_summary(task, summary)
   save(task)
 end
 
 function machine.announce(task, title)
-  machine.add_news(task, title)
+  machine.add_update(task, title)
   if task.state == <State.Waiting> then
     enter(task)
   elseif task.state == <State.Running> then
-    machine.signal(task, '<Task.NEWS>')
+    machine.signal(task, '<Task.UPDATES>')
   end
 end
 
@@ -134,8 +134,8 @@ end
 commands[<Command.Signal>] = function(command) return machine.send_signal(read('<Signal>', command, <Offset.BEHIND_TAG>)) end
 
 function machine.suspend_run(task, at, seen)
-  local summary, count, news = machine.summary(task), record('<Seen>', seen)
-  local has_seen_all = news == summary.news and count <= summary.count
+  local summary, count, updates = machine.summary(task), record('<Seen>', seen)
+  local has_seen_all = updates == summary.updates and count <= summary.count
   local is_due = at <= now or (task.deadline > 0 and task.deadline <= now)
   task.crashes = 0
   if not has_seen_all or is_due or header.format ~= <FORMAT> then return machine.requeue(task, 0) end
@@ -144,8 +144,8 @@ function machine.suspend_run(task, at, seen)
 end
 
 function machine.begin_again(task, restart)
-  local news, body, signals, at = record('<Restart>', restart)
-  if news ~= machine.summary(task).news then return machine.requeue(task, 0) end
+  local updates, body, signals, at = record('<Restart>', restart)
+  if updates ~= machine.summary(task).updates then return machine.requeue(task, 0) end
   machine.clear_step_failure(task)
   local lasting = {}
   for _, part in ipairs({ '<Part.COMPENSATES>', '<Part.DEAD_LETTER>' }) do lasting[part] = get(parts_of(task) .. part) or nil end

@@ -56,7 +56,7 @@ commands[<Command.Reattach>] = function(command)
   put_part(parent, '<Part.CHECKPOINT>' .. title, machine.encode_checkpoint(checkpoint))
   attach(parent, title, child, checkpoint, is_own == 1)
   machine.put_checkpoint(parent, title, checkpoint)
-  if checkpoint.state == <CheckpointState.Pending> then machine.add_news(parent, title) else machine.announce(parent, title) end
+  if checkpoint.state == <CheckpointState.Pending> then machine.add_update(parent, title) else machine.announce(parent, title) end
   return '<Reply.Done>'
 end
 

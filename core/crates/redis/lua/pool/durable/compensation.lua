@@ -9,7 +9,7 @@ function machine.ask_to_compensate(task, cause)
   remove('<Key.TIMERS>' .. number(task.deadline) .. '<Timer.Deadline>' .. task.id, '<Key.TIMERS>')
   task.deadline = 0
   machine.put_checkpoint(task, '<Task.CANCEL_SIGNAL>', machine.new_signal(0, cause))
-  machine.add_news(task, '<Task.CANCEL_SIGNAL>')
+  machine.add_update(task, '<Task.CANCEL_SIGNAL>')
   return true
 end
 
@@ -19,7 +19,7 @@ function machine.interrupt(task, cause)
   if machine.cancel_signal(task) then return state ~= <State.Parked> end
   machine.ask_to_compensate(task, cause)
   if state == <State.Running> then
-    machine.signal(task, '<Task.NEWS>')
+    machine.signal(task, '<Task.UPDATES>')
   elseif TIMED[state] or state == <State.Parked> or state == <State.Open> then
     machine.enter_with_all_retries(task)
   end

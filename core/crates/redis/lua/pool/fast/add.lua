@@ -3,8 +3,8 @@
 -- The ids, bodies and specs of all tasks in the call, if they may be plain and are ready at once.
 local function read_adds()
   local ids, bodies, specs, seen, count = {}, {}, {}, {}, 0
-  for place = 3, #ARGV do
-    local command = ARGV[place]
+  for location = 3, #ARGV do
+    local command = ARGV[location]
     local kind, parent, _, spec, due, deadline, on_taken, _, _, _, after, tasks, at = read('<Layout.PLAIN_ADD>', command)
     if kind ~= <Command.Add> or due > now or parent + deadline + on_taken + after > 0 or count + tasks > <MAX_FAST_ADDS> then return end
     for _ = 1, tasks do
@@ -35,7 +35,7 @@ local function shape_for(spec, queues, assignment)
   local group = routing == <Routing.Shared> and (assignment or '<Task.DEFAULT_GROUP>')
   local shape = group and new_shape(pack('<Layout.NEW_HEAD_END>', '<Empty.HEAD_COUNTERS_AND_FLAGS>', #group, group, #spec, spec))
   if not shape then return end
-  local class = pack('<Layout.GROUP_CLASS>', #group + 1, '<Key.GROUP_LANE>', group, <Mode.PLAIN>, #shape.kind, shape.kind, shape.version)
+  local class = pack('<Layout.GROUP_CLASS>', #group + 1, '<Key.GROUP_QUEUES>', group, <Mode.PLAIN>, #shape.kind, shape.kind, shape.version)
   local key = pack('<Layout.QUEUE_KEY>', '<State.Ready>', class, #tenant, tenant)
   if not queues[key] then
     local size, turn, used, held = read('<Queue>', call('HGET', RECORDS, key) or '<Empty.Queue>')

@@ -49,8 +49,8 @@ end
 
 -- See `wake_for` in workers.lua. `notified` keeps a worker from getting a notice twice.
 local function wake(class, notified)
-  local lane, _, kind, version = read('<Layout.CLASS>', class)
-  local prefix, found, from = pack('<Layout.IDLE_PREFIX>', '<Key.IDLE>', #lane - 1, sub(lane, <Offset.BEHIND_TAG>)), 0, nil
+  local queue_prefix, _, kind, version = read('<Layout.CLASS>', class)
+  local prefix, found, from = pack('<Layout.IDLE_PREFIX>', '<Key.IDLE>', #queue_prefix - 1, sub(queue_prefix, <Offset.BEHIND_TAG>)), 0, nil
   repeat
     local entries = stored_range(prefix, '2', from)
     if not entries[1] then return end

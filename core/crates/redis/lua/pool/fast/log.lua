@@ -3,9 +3,9 @@
 function plan()
   if not load_header(unpack(call('HMGET', RECORDS, '<Key.HEADER>', '<Key.EXTENSION>', '<History.KEY>', '<History.COPY>'))) then return end
   local replies, seen = {}, {}
-  for place = 3, #ARGV do
-    if byte(ARGV[place]) ~= kind then return end
-    local id, claim, part, text = read('<Write>', ARGV[place], <Offset.BEHIND_TAG>)
+  for location = 3, #ARGV do
+    if byte(ARGV[location]) ~= kind then return end
+    local id, claim, part, text = read('<Write>', ARGV[location], <Offset.BEHIND_TAG>)
     if part ~= '<Part.LOG>' or seen[id] then return end
     local head = call('HGET', RECORDS, '<Key.HEAD>' .. id)
     local state, _, order, _, fence, worker, _, _, _, _, behind = read('<Layout.HEAD_START>', head)
@@ -21,7 +21,7 @@ function plan()
     set('<Key.HEAD>' .. id, start .. with_parts(rest, '<Encoded.TRUE>'))
     set(key, log .. line)
     insert(key)
-    replies[place - 2], seen[id] = '<Reply.Done>', true
+    replies[location - 2], seen[id] = '<Reply.Done>', true
   end
   return replies
 end

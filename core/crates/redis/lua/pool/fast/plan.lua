@@ -10,7 +10,7 @@
 local plan
 
 -- The plan: records to set and to delete, entries to add and to remove, changes for callers, and the classes that have ready tasks.
--- The nils reserve the room for one task, because a table that grows is allocated again and again.
+-- The nils reserve the capacity for one task, because a table that grows is allocated again and again.
 local sets = { nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil }
 local adds = { nil, nil, nil, nil, nil, nil, nil, nil }
 local removes = { nil, nil, nil, nil }

@@ -74,12 +74,12 @@ end
 
 -- The ready queues that the worker serves, in the order of their classes. With many, a sync could run out of effort.
 local function served_queues(worker, group)
-  local prefix = pack('<Layout.GROUP_TURNS_PREFIX>', '<Key.TURNS>', #group + 1, '<Key.GROUP_LANE>', group)
-  -- In a nearly empty pool, one read shows the turns of all lanes.
+  local prefix = pack('<Layout.GROUP_TURNS_PREFIX>', '<Key.TURNS>', #group + 1, '<Key.GROUP_QUEUES>', group)
+  -- In a nearly empty pool, one read shows the turns of all queue prefixes.
   local entries = stored_range('<Key.TURNS>', '2')
   if not entries[1] then return entries end
   if entries[2] or sub(entries[1], 1, #prefix) ~= prefix then
-    if stored_range('<Key.TURNS><Encoded.WORKER_LANE_LENGTH><Key.WORKER_LANE>' .. worker, '1')[1] then return end
+    if stored_range('<Key.TURNS><Encoded.WORKER_PARTITION_LENGTH><Key.WORKER_QUEUES>' .. worker, '1')[1] then return end
     entries = stored_range(prefix, '<TOO_MANY_FAST_QUEUES>')
     if entries[<TOO_MANY_FAST_QUEUES>] then return end
     if not entries[1] then return entries end
@@ -111,7 +111,7 @@ local function served_queues(worker, group)
 end
 
 -- The queue with the next task: of the tenant whose turn it is, the one whose first task has the lowest rank.
-local function next_queue(queues, room)
+local function next_queue(queues, capacity)
   local first
   for at = 1, #queues do
     local queue = queues[at]
@@ -122,7 +122,7 @@ local function next_queue(queues, room)
     local queue = queues[at]
     if queue.size > 0 and queue.tenant == first.tenant then
       -- Redis takes longer to format a number than to read a short range.
-      queue.page = queue.page or stored_range(queue.key, queue.size == 1 and '1' or min(room, <TASKS_PER_SYNC> + 1))
+      queue.page = queue.page or stored_range(queue.key, queue.size == 1 and '1' or min(capacity, <TASKS_PER_SYNC> + 1))
       local rank = read('<Layout.U64>', queue.page[queue.taken + 1], #queue.key + 1)
       if not best or rank < lowest then best, lowest = queue, rank end
     end
@@ -131,9 +131,9 @@ local function next_queue(queues, room)
 end
 
 -- Chooses the tasks to claim. Returns their ids and fences, and whether the worker must sync again for more.
-local function choose_tasks(queues, room)
+local function choose_tasks(queues, capacity)
   local ids, fences, count = {}, {}, 0
-  local queue = room > 0 and next_queue(queues, room)
+  local queue = capacity > 0 and next_queue(queues, capacity)
   while queue and count < <TASKS_PER_SYNC> do
     count, queue.taken, queue.size = count + 1, queue.taken + 1, queue.size - 1
     local entry = queue.page[queue.taken]
@@ -142,7 +142,7 @@ local function choose_tasks(queues, room)
       local each = queues[at]
       if each.size > 0 and each.tenant == queue.tenant then each.turn = stamp() end
     end
-    queue = count < room and next_queue(queues, room)
+    queue = count < capacity and next_queue(queues, capacity)
   end
   for at = 1, #queues do
     local each = queues[at]
@@ -161,7 +161,7 @@ local function choose_tasks(queues, room)
   return ids, fences, queue
 end
 
--- Returns the reply, with room for its first part.
+-- Returns the reply, with capacity for its first part.
 local function plan_starts(ids, fences, worker)
   local out, keys, prefix, bytes = { '' }, {}, '<State.Running>' .. worker, 0
   if not ids[1] then return out end

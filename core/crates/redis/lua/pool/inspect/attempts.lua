@@ -15,11 +15,11 @@ function machine.record_failure(task, error)
   local replaced = error and error ~= before and before or ''
   local failure = pack('<Failure>', task.starts, task.fence, now, task.worker, error and 0 or 1, #replaced, replaced)
   put_part(task, '<Part.FAILURES>', stored and fields(pcall(append_failure, stored, failure)) or '<Encoded.COUNT_OF_ONE>' .. failure)
-  local place = not error and get('<Key.PLACE>' .. task.worker)
+  local location = not error and get('<Key.LOCATION>' .. task.worker)
   if error then put_part(task, '<Part.ERROR>', error) end
-  if place then
-    put_part(task, pack('<Layout.PLACE_PART>', '<Part.PLACE>', task.starts % <MAX_ATTEMPTS_KEPT>),
-      pack('<Layout.U32>', task.starts) .. place)
+  if location then
+    put_part(task, pack('<Layout.LOCATION_PART>', '<Part.LOCATION>', task.starts % <MAX_ATTEMPTS_KEPT>),
+      pack('<Layout.U32>', task.starts) .. location)
   end
   machine.tally(task.spec.kind, error and <Tally.failed_total> or <Tally.crashed_total>, 1)
 end

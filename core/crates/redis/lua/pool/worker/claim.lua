@@ -2,8 +2,8 @@
 
 local function single_classes(worker, group)
   local found = {}
-  for _, lane in ipairs({ '<Key.WORKER_LANE>' .. worker, '<Key.GROUP_LANE>' .. group }) do
-    local prefix = '<Key.TURNS>' .. name(lane)
+  for _, queue_prefix in ipairs({ '<Key.WORKER_QUEUES>' .. worker, '<Key.GROUP_QUEUES>' .. group }) do
+    local prefix = '<Key.TURNS>' .. name(queue_prefix)
     local entry = range(prefix, '1', extension.epoch > 0 and prefix .. '<Mode.FIRST_UNMERGED>')[1]
     while entry do
       if #found == <FEW_CLASSES> and extension.epoch == 0 and extension.old_write + <MERGE_DELAY_MS> <= now then
@@ -18,12 +18,12 @@ local function single_classes(worker, group)
   return found
 end
 
-local function candidates_of(worker, profile, session, room, has_rivals)
+local function candidates_of(worker, profile, session, capacity, has_rivals)
   local candidates, is_own = { is_foreign = {} }, {}
   for _, class in ipairs(single_classes(worker, session.group)) do
     if machine.serves(worker, class) then report(candidates, class) end
   end
-  if extension.epoch > 0 and (room.tasks > 0 or machine.seat(worker)) then
+  if extension.epoch > 0 and (capacity.tasks > 0 or machine.seat(worker)) then
     local merged = machine.merged_classes(worker, session.group, profile)
     synced.more = synced.more or not merged
     for _, class in ipairs(merged or {}) do report(candidates, class) end
@@ -43,12 +43,12 @@ local function candidates_of(worker, profile, session, room, has_rivals)
 end
 
 -- Drops the candidates that have nothing to start. Returns the tenant whose turn it is, if the worker itself has a candidate left.
-local function next_tenant(candidates, room)
+local function next_tenant(candidates, capacity)
   local kept, has_own, lowest, chosen = 0, false, nil, nil
   for at = 1, #candidates do
     local class, turn, tenant = candidates[at], nil, nil
     local mode, is_foreign = class.mode == <Mode.MERGED> and 0 or class.mode, candidates.is_foreign[class]
-    if is_foreign or (mode == <Mode.RESIDENT> and room.residents) or (room.tasks > 0 and mode <= room.suspects) then
+    if is_foreign or (mode == <Mode.RESIDENT> and capacity.residents) or (capacity.tasks > 0 and mode <= capacity.suspects) then
       turn, tenant = machine.front(class)
     end
     candidates[at] = nil
@@ -63,7 +63,7 @@ end
 
 -- The place of the candidate with a tenant's next task; and that task's rank, id and class.
 local function best(candidates, tenant, ahead)
-  local place, lowest, task, source
+  local location, lowest, task, source
   for at = 1, #candidates do
     local class, rank, id = candidates[at], nil, nil
     if class.mode == <Mode.MERGED> then
@@ -71,9 +71,9 @@ local function best(candidates, tenant, ahead)
     elseif queue(class, tenant).size > 0 then
       rank, id = first(queue(class, tenant).key, ahead)
     end
-    if rank and (not lowest or rank < lowest) then place, lowest, task, source = at, rank, id, class end
+    if rank and (not lowest or rank < lowest) then location, lowest, task, source = at, rank, id, class end
   end
-  return place, lowest, task, source
+  return location, lowest, task, source
 end
 
 local function drop_empty_turns(candidates, tenant)
@@ -123,11 +123,11 @@ local function use_turns(candidates, at, class, tenant)
   end
 end
 
-function machine.claim(worker, profile, session, room)
+function machine.claim(worker, profile, session, capacity)
   local limits = release_freed()
-  local candidates, bytes, last, streak = candidates_of(worker, profile, session, room, #limits > 0), 0, nil, 0
+  local candidates, bytes, last, streak = candidates_of(worker, profile, session, capacity, #limits > 0), 0, nil, 0
   while true do
-    local tenant = next_tenant(candidates, room)
+    local tenant = next_tenant(candidates, capacity)
     if not tenant then return end
     if #synced.claimed >= <TASKS_PER_SYNC> or bytes >= <MAX_CLAIMED_BYTES> or effort <= 0 then
       synced.more = true
@@ -136,7 +136,7 @@ function machine.claim(worker, profile, session, room)
     effort = effort - #candidates
     -- A tenant that has several turns in a row is probably alone, so all tasks that fit are read at once.
     last, streak = tenant, tenant == last and streak + 1 or 0
-    local at, rank, id, class = best(candidates, tenant, streak > 0 and min(<TASKS_PER_SYNC>, room.tasks + 1) or 2)
+    local at, rank, id, class = best(candidates, tenant, streak > 0 and min(<TASKS_PER_SYNC>, capacity.tasks + 1) or 2)
     if not class then
       drop_empty_turns(candidates, tenant)
     elseif candidates.is_foreign[candidates[at]] then
@@ -149,7 +149,7 @@ function machine.claim(worker, profile, session, room)
       if size then
         bytes = bytes + size
         if class.mode ~= <Mode.RESIDENT> then
-          room.suspects, room.tasks = room.suspects - class.mode, class.mode == <SUSPECTS> and 0 or room.tasks - 1
+          capacity.suspects, capacity.tasks = capacity.suspects - class.mode, class.mode == <SUSPECTS> and 0 or capacity.tasks - 1
         end
         use_turns(candidates, at, class, tenant)
       end

@@ -3,8 +3,8 @@
 -- The merged classes of this call by their numbers, and by class those that cover it.
 local by_number, covers = {}, {}
 
-function machine.merged_class(lane, serial)
-  by_number[serial] = by_number[serial] or class_by(pack('<Layout.MERGED_CLASS>', #lane, lane, <Mode.MERGED>, 0, serial))
+function machine.merged_class(queue_prefix, serial)
+  by_number[serial] = by_number[serial] or class_by(pack('<Layout.MERGED_CLASS>', #queue_prefix, queue_prefix, <Mode.MERGED>, 0, serial))
   return by_number[serial]
 end
 
@@ -18,13 +18,13 @@ local function covering(class)
   if class.mode ~= <Mode.PLAIN> then return found end
   if class.worker then
     local own = machine.seat(class.worker)
-    found[1] = own and machine.merged_class(class.lane, own)
+    found[1] = own and machine.merged_class(class.queue_prefix, own)
     return found
   end
   local shares = get(machine.shares_key(class.group, class.kind)) or ''
   for at = <Offset.BEHIND_U32>, #shares - <Size.SHARE> + 1, <Size.SHARE> do
     local serial, lowest, highest = read('<Share>', shares, at)
-    if lowest <= class.version and class.version <= highest then report(found, machine.merged_class(class.lane, serial)) end
+    if lowest <= class.version and class.version <= highest then report(found, machine.merged_class(class.queue_prefix, serial)) end
   end
   return found
 end

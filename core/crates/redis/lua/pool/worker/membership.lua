@@ -87,7 +87,7 @@ function machine.reclaim(worker, crashed)
   if max(#claims, #signals) == <PAGE_ENTRIES> then
     set_timer(now, '<Timer.Worker>' .. worker .. (crashed and '<Encoded.TRUE>' or '<Encoded.FALSE>'))
   elseif crashed then
-    put('<Key.PLACE>' .. worker, false)
+    put('<Key.LOCATION>' .. worker, false)
   end
 end
 
@@ -114,7 +114,7 @@ commands[<Command.Drain>] = function(command)
 end
 
 commands[<Command.Leave>] = function(command)
-  local worker, seen, crashed, place = read('<Leave>', command, <Offset.BEHIND_TAG>)
+  local worker, seen, crashed, location = read('<Leave>', command, <Offset.BEHIND_TAG>)
   local beat = call('ZSCORE', HEARTBEATS, worker)
   if not beat then return '<Reply.Done>' end
   if seen ~= <NEVER> and seen ~= tonumber(beat) then return '<Reply.Conflict>' end
@@ -126,7 +126,7 @@ commands[<Command.Leave>] = function(command)
   put('<Key.SESSION>' .. worker, false)
   delete_listed('<Key.MEMBERS>' .. worker)
   change_members(worker)
-  if crashed == 1 and place ~= '' then put('<Key.PLACE>' .. worker, place) end
+  if crashed == 1 and location ~= '' then put('<Key.LOCATION>' .. worker, location) end
   if crashed == 1 then set_timer(now, '<Timer.Worker>' .. worker .. '<Encoded.TRUE>') else machine.reclaim(worker, false) end
   return '<Reply.Done>'
 end
@@ -212,14 +212,14 @@ commands[<Command.Sync>] = function(command)
     if header.timekeeper == '<Encoded.NO_WORKER>' or header.due + <MAX_TIMER_DELAY_MS> <= now then header.timekeeper = worker end
     if header.due <= now then machine.run_timers() end
   end
-  local room = { tasks = free, suspects = suspects, residents = residents == 1 }
-  if session.draining + recovers > 0 then room = { tasks = 0, suspects = 0 } end
+  local capacity = { tasks = free, suspects = suspects, residents = residents == 1 }
+  if session.draining + recovers > 0 then capacity = { tasks = 0, suspects = 0 } end
   if recovers == 1 then recover(worker, seen) end
-  machine.claim(worker, profile, session, room)
-  if room.tasks > 0 and not synced.more then
-    local load = floor((running + free - room.tasks) * <LOAD_SCALE> / max(weight, 1))
+  machine.claim(worker, profile, session, capacity)
+  if capacity.tasks > 0 and not synced.more then
+    local load = floor((running + free - capacity.tasks) * <LOAD_SCALE> / max(weight, 1))
     session.idle, session.suspects =
-      '<Key.IDLE>' .. name(session.group) .. pack('<Layout.IDLE_LOAD_AND_STAMP>', load, stamp()) .. worker, room.suspects
+      '<Key.IDLE>' .. name(session.group) .. pack('<Layout.IDLE_LOAD_AND_STAMP>', load, stamp()) .. worker, capacity.suspects
     insert(session.idle)
     save_session(worker, session)
   end

@@ -103,7 +103,7 @@ local function fill_from(entry, into, worker)
 end
 
 local function fill(into, worker)
-  local state, prefix = state_of(into.version), '<State.Ready>' .. name(into.lane) .. '<Mode.PLAIN>'
+  local state, prefix = state_of(into.version), '<State.Ready>' .. name(into.queue_prefix) .. '<Mode.PLAIN>'
   while not state.is_filled and effort > 0 do
     effort = effort - <EFFORT_PER_FILL_PAGE>
     local entries, passed = range(prefix, <FILL_PAGE_ENTRIES>, state.cursor ~= '' and state.cursor), ''
@@ -120,7 +120,7 @@ end
 function machine.merged_classes(worker, group, given_profile)
   local own, shared, profile, is_filled = machine.seat(worker)
   if not own then own, shared, profile = take_seat(worker, given_profile) end
-  local both = { machine.merged_class('<Key.WORKER_LANE>' .. worker, own), machine.merged_class('<Key.GROUP_LANE>' .. group, shared) }
+  local both = { machine.merged_class('<Key.WORKER_QUEUES>' .. worker, own), machine.merged_class('<Key.GROUP_QUEUES>' .. group, shared) }
   if is_filled == 1 then return both end
   is_filled = fill(both[1], worker) and fill(both[2], worker)
   put_listed(seat_key(worker), pack('<Seat>', own, shared, profile, is_filled and 1 or 0), UNREAD)

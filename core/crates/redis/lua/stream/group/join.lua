@@ -2,10 +2,10 @@
 --
 -- KEYS, after those of every publish: the group, its consumers. ARGV, after those of every publish: the group's name, its
 -- settings, the consumer, where a new group begins ('first', 'end', 'last' or 'behind') and a number for that, the number
--- of lanes, a version for what is written. Returns 0 and the settings if the group has others; else 1, the first generation
--- of the stream's life, the fields of the group, its consumers with their counts, how many clients were told, and
+-- of partitions, a version for what is written. Returns 0 and the settings if the group has others; else 1, the first generation
+-- of the stream's incarnation, the fields of the group, its consumers with their counts, how many clients were told, and
 -- whether the group was lost.
--- A field of the group is 'o' (settings), 'g' (the first generation of the life), or a part: 'l' and a lane, 'm' and a consumer; a
+-- A field of the group is 'o' (settings), 'g' (the first generation of the incarnation), or a part: 'l' and a partition, 'm' and a consumer; a
 -- part begins with its version.
 
 local needs_policy = true
@@ -17,8 +17,8 @@ if not meta then
   create()
   write_meta()
 end
-local version, life_of_group, settled = ARGV[10], redis.call('HGET', group, 'g'), nil
-if life_of_group ~= string.format('%d', life) then
+local version, incarnation_of_group, settled = ARGV[10], redis.call('HGET', group, 'g'), nil
+if incarnation_of_group ~= string.format('%d', incarnation) then
   redis.call('UNLINK', group, leases)
   local first = redis.call('XLEN', log) > 0 and cut or last + 1
   local number, after = tonumber(ARGV[8]), last
@@ -26,11 +26,11 @@ if life_of_group ~= string.format('%d', life) then
   if ARGV[7] == 'last' then after = math.max(first - 1, last - number) end
   if ARGV[7] == 'behind' then after = math.min(math.max(number, first - 1), last) end
   -- If only the group's key was lost, the stream still knows up to where it had settled everything.
-  settled = not life_of_group and tonumber(redis.call('HGET', info, name) or '')
+  settled = not incarnation_of_group and tonumber(redis.call('HGET', info, name) or '')
   if settled then after = math.min(settled, last) end
-  local lane = version .. struct.pack('>I8I8I4', after, 0, 0)
-  for index = 0, tonumber(ARGV[9]) - 1 do redis.call('HSET', group, 'l' .. index, lane) end
-  redis.call('HSET', group, 'o', settings, 'g', string.format('%d', life))
+  local partition = version .. struct.pack('>I8I8I4', after, 0, 0)
+  for index = 0, tonumber(ARGV[9]) - 1 do redis.call('HSET', group, 'l' .. index, partition) end
+  redis.call('HSET', group, 'o', settings, 'g', string.format('%d', incarnation))
   redis.call('HSET', info, name, string.format('%d', after))
 end
 local theirs = redis.call('HGET', group, 'o')
@@ -41,4 +41,4 @@ redis.call('HSET', group, 'm' .. consumer, version .. struct.pack('>I2', 0))
 beat(leases, consumer)
 local told = tell_change(leases, ARGV[1], name)
 local fields, consumers = redis.call('HGETALL', group), redis.call('ZRANGE', leases, 0, -1, 'WITHSCORES')
-return { 1, life, fields, consumers, told, settled and 1 or 0 }
+return { 1, incarnation, fields, consumers, told, settled and 1 or 0 }

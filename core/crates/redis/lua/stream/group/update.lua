@@ -1,6 +1,6 @@
 -- Changes parts of a group if their versions are those that the caller knows.
 --
--- KEYS: info, the group, its consumers. ARGV: channel, name, first generation of the life, up to which event all is
+-- KEYS: info, the group, its consumers. ARGV: channel, name, first generation of the incarnation, up to which event all is
 -- settled, what to tell the others ('1' for a change, a notice of taken events, or ''),
 -- a consumer that goes and the count that it must have, the generation and number up
 -- to which events are taken, or '', the number of parts, then each: its field and the version it must have; then the new

@@ -22,7 +22,7 @@ use crate::script::{MARKER, Target};
 pub(crate) type Confirmed = Box<dyn FnOnce(Result<()>) + Send>;
 
 /// A write that waits, with the spare key of its scope.
-type Held = (Bytes, Confirmed);
+type WaitingWrite = (Bytes, Confirmed);
 
 /// The barriers of one connection for commands.
 pub(crate) struct Barrier {
@@ -33,7 +33,7 @@ pub(crate) struct Barrier {
     /// Whether the last barrier has found too few replicas.
     lacks_replicas: AtomicBool,
     /// The writes for the next barrier; `None` while none is under way.
-    next: Mutex<Option<Vec<Held>>>,
+    next: Mutex<Option<Vec<WaitingWrite>>>,
 }
 
 impl Barrier {
@@ -61,7 +61,7 @@ impl Barrier {
         self.send(vec![(spare_key, confirmed)]);
     }
 
-    fn send(self: &Arc<Self>, writes: Vec<Held>) {
+    fn send(self: &Arc<Self>, writes: Vec<WaitingWrite>) {
         let marker = MARKER.command(false, Target::default(), &[writes[0].0.to_vec()], &Args::default());
         let (barrier, refusal) = (self.clone(), Arc::new(Mutex::new(None)));
         let found = refusal.clone();
@@ -79,7 +79,7 @@ impl Barrier {
 
     fn finish(
         self: &Arc<Self>,
-        mut writes: Vec<Held>,
+        mut writes: Vec<WaitingWrite>,
         marker: Option<Refusal>,
         count: Result<Value, Failure>,
     ) {

@@ -25,8 +25,8 @@ use tokio::sync::{Notify, watch};
 use super::dial::Socket;
 use super::pubsub::{Inbox, Received, Router};
 use crate::answers::{self, Failure, Refusal};
+use crate::backpressure::CALLS;
 use crate::resp::{Malformed, Reader, Value};
-use crate::room::CALLS;
 
 /// What is done with an answer.
 pub(crate) type Answered = Box<dyn FnOnce(std::result::Result<Value, Failure>) + Send>;

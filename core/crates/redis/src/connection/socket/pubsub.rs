@@ -1,4 +1,4 @@
-//! What the server pushes: published messages on their way to the sinks of maps and streams.
+//! What the server pushes: published messages on their way to the listeners of maps and streams.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -6,10 +6,10 @@ use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
 use parking_lot::{Mutex, RwLock};
-use ponos_engine::pool::PoolSink;
+use ponos_engine::pool::PoolListener;
 use ponos_engine::reply::Mailbox;
-use ponos_engine::stream::StreamSink;
-use ponos_engine::{Sink, Source};
+use ponos_engine::stream::StreamListener;
+use ponos_engine::{MapListener, Source};
 use ponos_model::error::Result;
 use ponos_model::topology::Slot;
 use ponos_pool_model::pool::command::Notice;
@@ -25,11 +25,11 @@ use ponos_store::records::map::Keep;
 #[derive(Clone)]
 pub(crate) enum Subscriber {
     /// A map's copy.
-    Map(Weak<dyn Sink>),
+    Map(Weak<dyn MapListener>),
     /// What is known of a stream.
-    Stream(Weak<dyn StreamSink>),
+    Stream(Weak<dyn StreamListener>),
     /// What is known of a pool.
-    Pool(Weak<dyn PoolSink>),
+    Pool(Weak<dyn PoolListener>),
     /// The replies that callers wait for.
     Replies(Arc<Mailbox>),
     /// A task that any message wakes.
@@ -39,8 +39,8 @@ pub(crate) enum Subscriber {
 impl Subscriber {
     fn lost(&self) {
         match self {
-            Self::Map(sink) => sink.upgrade().iter().for_each(|sink| sink.lost()),
-            Self::Stream(sink) => sink.upgrade().iter().for_each(|sink| sink.lost()),
+            Self::Map(listener) => listener.upgrade().iter().for_each(|listener| listener.lost()),
+            Self::Stream(listener) => listener.upgrade().iter().for_each(|listener| listener.lost()),
             Self::Replies(mailbox) => mailbox.abandon(),
             Self::Pool(_) | Self::Wake(_) => {}
         }
@@ -48,9 +48,9 @@ impl Subscriber {
 
     fn restored(&self) {
         match self {
-            Self::Map(sink) => sink.upgrade().iter().for_each(|sink| sink.restored()),
-            Self::Stream(sink) => sink.upgrade().iter().for_each(|sink| sink.restored()),
-            Self::Pool(sink) => sink.upgrade().iter().for_each(|sink| sink.restored()),
+            Self::Map(listener) => listener.upgrade().iter().for_each(|listener| listener.restored()),
+            Self::Stream(listener) => listener.upgrade().iter().for_each(|listener| listener.restored()),
+            Self::Pool(listener) => listener.upgrade().iter().for_each(|listener| listener.restored()),
             Self::Replies(_) | Self::Wake(_) => {}
         }
     }
@@ -140,7 +140,7 @@ impl Router {
 
     /// Ends the active channels for which this holds, by their slot and their connection.
     pub(crate) fn lose(&self, is_lost: impl Fn(Slot, u64) -> bool) {
-        let (_turn, mut lost) = (self.telling.lock(), Vec::new());
+        let (_guard, mut lost) = (self.telling.lock(), Vec::new());
         for channel in self.channels.write().values_mut() {
             if channel.connection.take_if(|connection| is_lost(channel.slot, *connection)).is_some() {
                 lost.extend_from_slice(&channel.subscribers);
@@ -151,7 +151,7 @@ impl Router {
 
     /// Changes a channel, and tells its subscribers if `change` returns true. Returns whether it did.
     fn update(&self, name: &[u8], change: impl FnOnce(&mut Channel) -> bool, tell: fn(&Subscriber)) -> bool {
-        let _turn = self.telling.lock();
+        let _guard = self.telling.lock();
         let told = self
             .channels
             .write()
@@ -186,7 +186,7 @@ impl Inbox {
         self.router.lose(|_, connection| connection == self.connection);
     }
 
-    /// Hands a message to the sinks of its channel; what is somebody's answer comes back.
+    /// Hands a message to the listeners of its channel; what is somebody's answer comes back.
     pub(crate) fn hear(&self, value: Value) -> Received {
         let Value::Push(parts) = value else { return Received::Answer(value) };
         let [Value::Text(kind), Value::Text(channel), rest] = &parts[..] else { return Received::Message };
@@ -231,9 +231,9 @@ impl Inbox {
         {
             match subscriber {
                 Subscriber::Wake(task) => task.notify_one(),
-                Subscriber::Map(sink) => maps.extend(sink.upgrade()),
-                Subscriber::Stream(sink) => streams.extend(sink.upgrade()),
-                Subscriber::Pool(sink) => pools.extend(sink.upgrade()),
+                Subscriber::Map(listener) => maps.extend(listener.upgrade()),
+                Subscriber::Stream(listener) => streams.extend(listener.upgrade()),
+                Subscriber::Pool(listener) => pools.extend(listener.upgrade()),
                 Subscriber::Replies(mailbox) => {
                     if let Some(number) = payload.first_chunk() {
                         mailbox.deliver(u64::from_be_bytes(*number), payload.slice(8..));
@@ -250,43 +250,50 @@ impl Inbox {
         if let Err(error) = told {
             // The message is not ours, or was damaged: the log says what is true.
             ponos_engine::log!(warn, channel = %String::from_utf8_lossy(channel), %error, "bad message");
-            maps.iter().for_each(|sink| sink.restored());
-            streams.iter().for_each(|sink| sink.restored());
-            pools.iter().for_each(|sink| sink.restored());
+            maps.iter().for_each(|listener| listener.restored());
+            streams.iter().for_each(|listener| listener.restored());
+            pools.iter().for_each(|listener| listener.restored());
         }
     }
 
-    fn tell_streams(&self, sinks: &[Arc<dyn StreamSink>], channel: &[u8], payload: &Bytes) -> Result<()> {
+    fn tell_streams(
+        &self,
+        listeners: &[Arc<dyn StreamListener>],
+        channel: &[u8],
+        payload: &Bytes,
+    ) -> Result<()> {
         let begun = self.begun.lock().take().filter(|(begun, _)| begun == channel);
         if let Some((_, head)) = begun {
-            return codec::message::tell_batch(sinks, &head, payload);
+            return codec::message::tell_batch(listeners, &head, payload);
         }
         if records::batch::is_head(payload) {
             *self.begun.lock() = Some((channel.to_vec(), payload.clone()));
             return Ok(());
         }
-        codec::message::tell(sinks, payload)
+        codec::message::tell(listeners, payload)
     }
 }
 
-fn tell_pools(sinks: &[Arc<dyn PoolSink>], mut notices: Bytes) -> Result<()> {
+fn tell_pools(listeners: &[Arc<dyn PoolListener>], mut notices: Bytes) -> Result<()> {
     while !notices.is_empty() {
         let notice = Notice::read(&mut notices).ok_or_else(|| records::corrupt("no notice of a pool"))?;
-        sinks.iter().for_each(|sink| sink.notice(&notice));
+        listeners.iter().for_each(|listener| listener.notice(&notice));
     }
     Ok(())
 }
 
-fn tell_maps(sinks: &[Arc<dyn Sink>], payload: &Bytes) -> Result<()> {
+fn tell_maps(listeners: &[Arc<dyn MapListener>], payload: &Bytes) -> Result<()> {
     if let Some(position) = records::map::announced(payload) {
-        sinks.iter().for_each(|sink| sink.reached(position));
+        listeners.iter().for_each(|listener| listener.reached(position));
         return Ok(());
     }
     let known = records::map::decode_head(payload);
-    if known.is_some_and(|(first, id, count)| sinks.iter().all(|sink| sink.knows(first, id, count))) {
+    if known
+        .is_some_and(|(first, id, count)| listeners.iter().all(|listener| listener.knows(first, id, count)))
+    {
         return Ok(()); // mostly the client's own writes, whose answers were faster
     }
     let batch = records::map::decode_message(payload, Keep::Values)?;
-    sinks.iter().for_each(|sink| sink.batch(&batch, Source::Push));
+    listeners.iter().for_each(|listener| listener.batch(&batch, Source::Push));
     Ok(())
 }

@@ -274,7 +274,7 @@ impl Watcher {
 
     fn hold_writes(&self, primary: &Endpoint) {
         for node in self.servers.nodes().iter().filter(|node| node.owner.endpoint == *primary) {
-            node.held_until.store(time::steady_ms() + HOLD, Ordering::Relaxed);
+            node.paused_until.store(time::steady_ms() + HOLD, Ordering::Relaxed);
         }
     }
 

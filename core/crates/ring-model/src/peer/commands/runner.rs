@@ -66,7 +66,7 @@ impl Queue {
     }
 
     /// Whether a new call can have its turn in time.
-    fn has_room(&self, call: &Waiting) -> bool {
+    fn has_capacity(&self, call: &Waiting) -> bool {
         self.waiting.len() < WAITING && self.waiting.len() as u64 * self.pace() <= call.apply.patience * 3 / 4
     }
 
@@ -147,7 +147,7 @@ impl Peer {
         let end = self.now.here.saturating_add(apply.patience);
         let (call, keys) = (Waiting { from, apply, end, is_in_doubt: false }, self.runner.queues.len());
         match self.runner.queues.get_mut(&call.apply.key) {
-            Some(queue) if queue.has_room(&call) => queue.waiting.push_back(call),
+            Some(queue) if queue.has_capacity(&call) => queue.waiting.push_back(call),
             None if keys < WAITING => {
                 let (key, partition) = (call.apply.key.clone(), self.partition_of(&call.apply.key));
                 self.advance(Box::new(Queue { key, partition, waiting: [call].into(), ..Queue::default() }));
@@ -170,10 +170,17 @@ impl Peer {
     /// The newest record of a key that it knows. A hint does not count: the owners may not have it.
     fn newest(&self, queue: &Queue) -> Option<Record> {
         let is_own = !self.strays.contains_key(&queue.partition) && self.may_answer(queue.partition);
-        let held =
-            self.partitions.get(&queue.partition).filter(|_| is_own).and_then(|held| held.get(&queue.key));
-        let held = held.filter(|record| !self.is_evicted(record));
-        if version_of(queue.known.as_ref()) > version_of(held.as_ref()) { queue.known.clone() } else { held }
+        let stored = self
+            .partitions
+            .get(&queue.partition)
+            .filter(|_| is_own)
+            .and_then(|stored| stored.get(&queue.key));
+        let stored = stored.filter(|record| !self.is_evicted(record));
+        if version_of(queue.known.as_ref()) > version_of(stored.as_ref()) {
+            queue.known.clone()
+        } else {
+            stored
+        }
     }
 
     /// Begins the next step or request of a key. A queue without either ends.

@@ -60,11 +60,13 @@ impl Peer {
             return if incoming > 0 { incoming } else { self.outgoing() };
         }
         if self.is_stranded() {
-            return self.partitions.values().filter(|held| !held.is_empty()).count();
+            return self.partitions.values().filter(|records| !records.is_empty()).count();
         }
-        let held =
-            self.partitions.iter().filter(|(id, held)| !held.is_empty() && self.strays.contains_key(id));
-        held.filter(|(partition, held)| !self.is_handed_over(view, **partition, held)).count()
+        let records = self
+            .partitions
+            .iter()
+            .filter(|(id, records)| !records.is_empty() && self.strays.contains_key(id));
+        records.filter(|(partition, records)| !self.is_handed_over(view, **partition, records)).count()
     }
 
     fn note_progress(&mut self) {
@@ -89,16 +91,18 @@ impl Peer {
         }
         // Those who stay have to know that: they cannot choose another view without this peer before.
         let knows = |id: &PeerId| self.company.view(*id) >= Some(view.id());
-        let mut held = self.partitions.iter();
+        let mut records = self.partitions.iter();
         members.iter().all(|id| knows(id) || !self.company.is_there(*id, self.now.here))
-            && held.all(|(partition, held)| held.is_empty() || self.is_handed_over(view, *partition, held))
+            && records.all(|(partition, records)| {
+                records.is_empty() || self.is_handed_over(view, *partition, records)
+            })
     }
 
     /// Whether enough owners have what is here of a partition, and all that are there. A silent one gets it from the others.
-    fn is_handed_over(&self, view: &View, partition: PartitionId, held: &Partition) -> bool {
+    fn is_handed_over(&self, view: &View, partition: PartitionId, records: &Partition) -> bool {
         let owners = view.newest().owners(partition);
         let (have, lack): (Vec<_>, Vec<_>) =
-            owners.partition(|owner| self.sync.given_to(partition, *owner) > held.changed());
+            owners.partition(|owner| self.sync.given_to(partition, *owner) > records.changed());
         !view.is_moving()
             && have.len() >= enough(have.len() + lack.len())
             && !lack.iter().any(|owner| self.hears(*owner))

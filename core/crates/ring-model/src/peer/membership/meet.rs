@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use crate::data::stamp::Version;
 use crate::data::store::Partition;
-use crate::data::stored::Held;
+use crate::data::stored::StoredRecord;
 use crate::membership::view::View;
 use crate::peer::{Output, Peer};
 use crate::request::Request;
@@ -38,9 +38,9 @@ impl Peer {
         (self.view, self.sync) = (None, Sync::new(self.me.id));
         self.contact = now;
         self.strays.clear();
-        self.turn(view);
-        for held in partitions.values().flat_map(Partition::iter) {
-            let (key, record) = held.entry();
+        self.install_view(view);
+        for stored in partitions.values().flat_map(Partition::iter) {
+            let (key, record) = stored.entry();
             self.keep(self.partition_of(&key), &key, record.carried_over(Version::in_another_ring));
         }
         self.mixes = Some(now);
@@ -50,13 +50,13 @@ impl Peer {
     /// The ring has given this peer up, and it may have gone on with others in another part of the network.
     pub(crate) fn end_split(&mut self) {
         self.give_up_changes();
-        for held in self.partitions.values_mut() {
-            let is_changed = |held: &Held| held.rank().0.change > 0;
-            let changed: Vec<_> = held.iter().filter(|held| is_changed(held)).cloned().collect();
-            held.retain(|held| !is_changed(held));
+        for stored in self.partitions.values_mut() {
+            let is_changed = |stored: &StoredRecord| stored.rank().0.change > 0;
+            let changed: Vec<_> = stored.iter().filter(|stored| is_changed(stored)).cloned().collect();
+            stored.retain(|stored| !is_changed(stored));
             for old in changed {
                 let (key, record) = old.entry();
-                held.put(&key, record.carried_over(Version::after_a_split), old.since());
+                stored.put(&key, record.carried_over(Version::after_a_split), old.since());
             }
         }
     }
@@ -77,8 +77,8 @@ impl Peer {
 
     /// Takes note when all have it.
     pub(crate) fn mix(&mut self, view: &View) {
-        let mut held = self.partitions.iter().filter(|(_, held)| !held.is_empty());
-        if !held.any(|(partition, _)| self.is_unmixed(view, *partition)) {
+        let mut stored = self.partitions.iter().filter(|(_, stored)| !stored.is_empty());
+        if !stored.any(|(partition, _)| self.is_unmixed(view, *partition)) {
             self.mixes = None;
         }
     }

@@ -110,7 +110,7 @@ impl Peer {
         view.members().into_iter().map(|id| u32::from(self.hears(id))).sum()
     }
 
-    /// Whether a later life of a member of the older layout is there.
+    /// Whether a later incarnation of a member of the older layout is there.
     pub(crate) fn is_replaced(&self, view: &View, peer: PeerId) -> bool {
         self.company.there(self.now.here).any(|beat| view.follows(&beat.member, peer))
     }
@@ -130,7 +130,7 @@ impl Peer {
         self.company.last(peer).is_some_and(|beat| beat.leaves)
     }
 
-    /// Whether a peer is dead for all that is known: silent for long, or there is a later life of it.
+    /// Whether a peer is dead for all that is known: silent for long, or there is a later incarnation of it.
     fn is_gone(&self, member: &Member) -> bool {
         let now = self.now.here;
         // A peer that has come back to a later view needs a moment to hear its members.

@@ -10,7 +10,7 @@ use crate::membership::view::{FAR, View, majority};
 use crate::membership::vote::{Ballot, Proposal, Voter};
 use crate::message::Body;
 use crate::peer::{Output, Peer};
-use crate::promises::Turns;
+use crate::promises::Promises;
 
 /// How long a peer waits before it proposes a view with new members: others that come at the same time are in it too. Each waits longer
 /// than the one before it, so that mostly one of them proposes.
@@ -22,7 +22,7 @@ pub const UNREACHABLE: u64 = 20_000;
 
 impl Peer {
     /// The ring is in another view.
-    pub(crate) fn turn(&mut self, view: Arc<View>) {
+    pub(crate) fn install_view(&mut self, view: Arc<View>) {
         if self.view_id() >= Some(view.id()) {
             return;
         }
@@ -45,8 +45,8 @@ impl Peer {
             let (oldest, sync) = (view.oldest(), &self.sync);
             let counts = |partition| oldest.owns(me, partition) && sync.is_synced(oldest, partition);
             let others = self.partitions.iter_mut().filter(|(partition, _)| !counts(**partition));
-            for (partition, held) in others {
-                held.drop_old(too_old, |key| self.pins.oldest_write(*partition, key));
+            for (partition, records) in others {
+                records.drop_old(too_old, |key| self.pins.oldest_write(*partition, key));
             }
         }
         self.strays.retain(|partition, _| !view.owns(me, *partition));
@@ -63,11 +63,11 @@ impl Peer {
         self.delays.retain(|peer| members.contains(&peer));
         self.evidence.declared.retain(|peer| members.contains(peer));
         self.company.forget(&members, now);
-        self.sync.turn();
+        self.sync.begin_view();
         // Whether it is the newest one shows when most members are in it.
         (self.view, self.turned, self.offer) = (Some(view), now, now);
         (self.voter, self.proposal, self.wanted) = (Voter::default(), None, None);
-        self.turns = Turns::default();
+        self.promises = Promises::default();
         self.flush();
         self.review_tenures();
         self.enrol_members();
@@ -89,7 +89,7 @@ impl Peer {
             self.give_up_changes();
             self.view = None;
         }
-        self.turn(view);
+        self.install_view(view);
     }
 
     fn end(&mut self) {
@@ -114,7 +114,7 @@ impl Peer {
         }
         let lost = self.given_up(&view);
         let (voters, needed) = self.voters(&view, &lost);
-        let Some(place) = self.place_among(&voters, &lost).filter(|_| !self.is_fenced()) else {
+        let Some(rank) = self.rank_among(&voters, &lost).filter(|_| !self.is_fenced()) else {
             self.wanted = None;
             return;
         };
@@ -127,7 +127,7 @@ impl Peer {
             };
         // Otherwise it would only outbid a proposer that it cannot hear, again and again.
         let can_win = voters.iter().filter(|voter| self.hears(**voter)).count() >= needed;
-        if self.is_time(step.is_some(), pause + place * PAUSE)
+        if self.is_time(step.is_some(), pause + rank * PAUSE)
             && can_win
             && let Some(step) = step
         {
@@ -162,13 +162,13 @@ impl Peer {
     }
 
     /// How many others may propose before this peer does. One without a vote proposes only that members are lost.
-    fn place_among(&self, voters: &BTreeSet<PeerId>, lost: &BTreeSet<PeerId>) -> Option<u64> {
+    fn rank_among(&self, voters: &BTreeSet<PeerId>, lost: &BTreeSet<PeerId>) -> Option<u64> {
         if !lost.is_disjoint(&self.evidence.declared) {
             return Some(0); // nobody else knows it
         }
         let there: Vec<PeerId> = voters.iter().copied().filter(|id| self.hears(*id)).collect();
-        let place = there.iter().position(|id| *id == self.me.id);
-        place.or_else(|| (!lost.is_empty()).then_some(there.len())).map(|place| place as u64)
+        let rank = there.iter().position(|id| *id == self.me.id);
+        rank.or_else(|| (!lost.is_empty()).then_some(there.len())).map(|rank| rank as u64)
     }
 
     /// Whether another view has been wanted for so long, and nobody here is about to bring it about.
@@ -187,10 +187,10 @@ impl Peer {
         let members: Vec<Member> =
             self.company.there(now).filter(|beat| !beat.leaves).map(|beat| beat.member).collect();
         let is_wanted = !is_found && !self.rules.is_client && members.len() >= self.rules.min_members;
-        let place = members.iter().position(|member| member.id == self.me.id);
+        let rank = members.iter().position(|member| member.id == self.me.id);
         let voters = members.iter().map(|member| member.id).collect();
         // Others may know of a ring, also if this peer does not need them: it may have belonged to that before it was restarted.
-        let pause = if self.rules.is_unknown { 0 } else { (2 + place.unwrap_or(0) as u64) * PAUSE };
+        let pause = if self.rules.is_unknown { 0 } else { (2 + rank.unwrap_or(0) as u64) * PAUSE };
         if self.is_time(is_wanted, pause) && !self.doubts() {
             let needed = self.rules.min_members.max(majority(members.len()));
             self.propose(View::first(self.me.id, self.rules.sizes, members), voters, needed, false);
@@ -262,7 +262,7 @@ impl Peer {
                 if proposal.agreed(from) {
                     let view = proposal.view.clone();
                     view.members().into_iter().for_each(|member| self.send(member, Body::View(view.clone())));
-                    self.turn(view);
+                    self.install_view(view);
                 }
             }
             _ => {}

@@ -98,7 +98,7 @@ impl Api {
     /// Reads the rest of an answer. That of a proxy may be plain text: it becomes the message.
     pub(super) async fn read(&self, reply: Reply<'_>) -> Result<(StatusCode, Value)> {
         let status = reply.status;
-        let body = self.http.dialer.within(time::now() + PATIENCE, reply.whole()).await?;
+        let body = self.http.dialer.within(time::now() + PATIENCE, reply.read_to_end()).await?;
         match self.http.parse(&body) {
             Err(_) if !status.is_success() => {
                 Ok((status, serde_json::json!({ "message": String::from_utf8_lossy(&body).trim() })))

@@ -61,14 +61,14 @@ impl Process {
     /// Sends all messages, or none if one of the peers has no room. Peers that are gone are passed over.
     pub(in super::super) fn mail(&mut self, channel: &Bytes, messages: &[(PeerId, Bytes)]) -> Result<bool> {
         self.check_open()?;
-        let has_room = messages.iter().all(|(to, _)| self.peer.has_room(to.0, channel));
-        if has_room {
+        let has_capacity = messages.iter().all(|(to, _)| self.peer.has_capacity(to.0, channel));
+        if has_capacity {
             let now = self.now();
             for (to, payload) in messages {
                 self.step_at(now, Input::Mail(to.0, channel.clone(), payload.clone()));
             }
         }
-        Ok(has_room)
+        Ok(has_capacity)
     }
 
     /// Asks a peer to acknowledge its messages at once, and returns the number of the next one.
@@ -110,13 +110,13 @@ impl Process {
             }
             Notice::Announced(entry) => {
                 let (channel, event) = announced(peer, entry);
-                return self.inboxes.get_mut(&channel).map_or((), |inbox| inbox.add_news(event));
+                return self.inboxes.get_mut(&channel).map_or((), |inbox| inbox.add_update(event));
             }
             Notice::Up => ChannelEvent::Up { peer },
             Notice::Down => ChannelEvent::Down { peer },
             Notice::Left => ChannelEvent::Left { peer },
         };
-        self.inboxes.values_mut().for_each(|inbox| inbox.add_news(event.clone()));
+        self.inboxes.values_mut().for_each(|inbox| inbox.add_update(event.clone()));
     }
 }
 

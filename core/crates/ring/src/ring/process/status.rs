@@ -23,7 +23,7 @@ impl Process {
 
     /// Who keeps a key: all of them, or those that were heard of a moment ago.
     pub(in super::super) fn owners(&self, key: Key, live: bool) -> Owners {
-        self.owners_of(self.place(key).0, live)
+        self.owners_of(self.position(key).0, live)
     }
 
     pub(in super::super) fn layout(&self) -> Vec<Owners> {

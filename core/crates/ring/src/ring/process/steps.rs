@@ -100,7 +100,7 @@ impl Process {
             }
             Function::Hosted(name, calls) => (name.clone(), calls),
         };
-        let (handle, life) = (self.handle.clone(), self.peer.id());
+        let (handle, incarnation) = (self.handle.clone(), self.peer.id());
         let [halfway, late] = [patience / 2, patience].map(|ms| time::now() + Duration::from_millis(ms));
         let (mut invocation, permit) =
             Invocation::admit(calls, Command { name, key: state.key().to_owned(), payload });
@@ -128,7 +128,7 @@ impl Process {
                 Err(_) => Err(Failure::Late),
             };
             handle.with(|process| {
-                (process.peer.id() == life).then(|| process.step(Input::Stepped(key, stepped)))
+                (process.peer.id() == incarnation).then(|| process.step(Input::Stepped(key, stepped)))
             });
         });
         None

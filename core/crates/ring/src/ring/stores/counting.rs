@@ -82,7 +82,7 @@ impl Multistore {
 
     /// Replaces the part of this process, and returns the sum.
     async fn add_part(&self, key: &str, by: i64, options: &EditOptions) -> Result<i64> {
-        let (counting, whole) = (&self.store().ring().shared.counting, self.store().key(key));
+        let (counting, full_key) = (&self.store().ring().shared.counting, self.store().key(key));
         let read = self.store().options(options.answers, options.timeout, options.stand_in);
         let found = self.found(NAME, key, read).await?;
         let now = Stamp::at(time::wall_ms());
@@ -91,14 +91,14 @@ impl Multistore {
         {
             tracing::debug!(target: "ponos::ring", %error, "the old parts of a counter stay for now");
         }
-        let adding = counting.lock().parts.begin(&whole, &found, by, now);
+        let adding = counting.lock().parts.begin(&full_key, &found, by, now);
         let adding = adding.map_err(|why| self.uncounted(NAME, key, why))?;
         let options = EditOptions { seen: Some(adding.replaces()), ttl: None, ..options.clone() };
         match self.write(NAME, key, Some(adding.count.to_string().into()), options, |_| true).await {
-            Ok(kept) => counting.lock().parts.done(&whole, &adding, kept.version),
+            Ok(kept) => counting.lock().parts.done(&full_key, &adding, kept.version),
             Err(error) => {
                 if !error.maybe_applied() {
-                    counting.lock().parts.undone(&whole, adding);
+                    counting.lock().parts.undone(&full_key, adding);
                 }
                 return Err(error);
             }

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_model::limits::check_key;
-use ponos_ring_model::data::page::{Place, Wanted};
+use ponos_ring_model::data::page::{KeyPosition, Wanted};
 use ponos_ring_model::data::record::Record;
 
 use super::store::{Found, Store};
@@ -15,7 +15,7 @@ use super::store::{Found, Store};
 const MANY: usize = 1_000;
 
 /// Where the first page begins.
-const FIRST: Place = (0, Bytes::new());
+const FIRST: KeyPosition = (0, Bytes::new());
 
 /// The keys of a store, and perhaps their values: what [`Store::entries`] and [`Store::keys`] give.
 #[derive(Debug)]
@@ -23,7 +23,7 @@ pub struct Entries {
     store: Store,
     values: bool,
     /// Where the next page begins; none after the last one.
-    next: Option<Place>,
+    next: Option<KeyPosition>,
     found: VecDeque<(String, Found)>,
 }
 
@@ -65,19 +65,19 @@ impl Store {
     }
 
     /// Where the page behind a key begins, or the first one.
-    pub(crate) fn behind(&self, after: &str) -> Result<Place> {
+    pub(crate) fn behind(&self, after: &str) -> Result<KeyPosition> {
         if after.is_empty() {
             return Ok(FIRST);
         }
         check_key(after)?;
-        self.ring().peer(|peer| peer.place(self.key(after)))
+        self.ring().peer(|peer| peer.position(self.key(after)))
     }
 
     /// Fetches the next page that has something, and notes where the one behind it begins.
     #[boxed]
     pub(crate) async fn next_page(
         &self,
-        next: &mut Option<Place>,
+        next: &mut Option<KeyPosition>,
         values: bool,
     ) -> Result<Vec<(String, Record)>> {
         let prefix = self.key("");

@@ -489,12 +489,12 @@ impl Store {
 
     /// The key on the ring. What is in braces is in the user's part, and so decides about the partition in all stores alike.
     pub(crate) fn key(&self, key: &str) -> Key {
-        let mut whole = BytesMut::with_capacity(self.name.len() + 2 + key.len());
-        whole.put_slice(self.tier.as_slice());
-        whole.put_slice(self.name.as_bytes());
-        whole.put_u8(self.kind as u8);
-        whole.put_slice(key.as_bytes());
-        whole.freeze()
+        let mut full_key = BytesMut::with_capacity(self.name.len() + 2 + key.len());
+        full_key.put_slice(self.tier.as_slice());
+        full_key.put_slice(self.name.as_bytes());
+        full_key.put_u8(self.kind as u8);
+        full_key.put_slice(key.as_bytes());
+        full_key.freeze()
     }
 }
 

@@ -31,22 +31,22 @@ const REMOTE: [&str; 19] = [
     "prl_fs",
 ];
 
-pub(crate) struct Place {
+pub(crate) struct FileInfo {
     pub(crate) inode: u64,
     pub(crate) bytes: u64,
 }
 
-pub(crate) fn place_of(file: &Path) -> io::Result<Place> {
+pub(crate) fn file_info(file: &Path) -> io::Result<FileInfo> {
     // Once the times of a file are read, Linux stores new ones at its next write. That can make each flush write the inode too.
     #[cfg(target_os = "linux")]
     {
         use rustix::fs::{AtFlags, CWD, StatxFlags, statx};
 
         if let Ok(found) = statx(CWD, file, AtFlags::empty(), StatxFlags::INO | StatxFlags::SIZE) {
-            return Ok(Place { inode: found.stx_ino, bytes: found.stx_size });
+            return Ok(FileInfo { inode: found.stx_ino, bytes: found.stx_size });
         }
     }
-    file.metadata().map(|found| Place { inode: found.ino(), bytes: found.len() })
+    file.metadata().map(|found| FileInfo { inode: found.ino(), bytes: found.len() })
 }
 
 pub(crate) fn read_at(file: &File, into: &mut [u8], offset: u64) -> io::Result<usize> {

@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
 
 use libc::{F_OFD_SETLK, F_OFD_SETLKW, F_RDLCK, F_WRLCK};
 
-use super::disk::place_of;
+use super::disk::file_info;
 use super::fork::{self, Pass, PrivateFile};
 use super::locks::{self, Bytes, fcntl, foreign_lock};
 use crate::sibling::sibling;
@@ -106,7 +106,7 @@ impl Guards {
     pub(crate) fn is_log_cut(&self, log: &Path) -> bool {
         let Some(header) = self.index_header() else { return false };
         // A checkpoint changes the header before it empties the log.
-        place_of(log).is_ok_and(|log| log.bytes < header.log_bytes()) && self.index_header() == Some(header)
+        file_info(log).is_ok_and(|log| log.bytes < header.log_bytes()) && self.index_header() == Some(header)
     }
 
     fn index_header(&self) -> Option<IndexHeader> {

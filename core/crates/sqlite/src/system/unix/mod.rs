@@ -7,9 +7,9 @@ mod guards;
 mod index_locks;
 mod locks;
 mod sql;
-mod turns;
+mod writer_locks;
 
 pub(crate) use alarm::{Alarm, Changes};
 pub(crate) use guards::Guards;
 pub(crate) use sql::Sql;
-pub(crate) use turns::TurnLocks;
+pub(crate) use writer_locks::WriterLocks;

@@ -21,12 +21,12 @@ pub(crate) struct Guards {
 impl Guards {
     pub(crate) fn of(path: &Path, creates: bool) -> io::Result<Arc<Self>> {
         let database = locks::open(path, creates)?;
-        Ok(Arc::new(Self { database, inode: disk::place_of(path)?.inode }))
+        Ok(Arc::new(Self { database, inode: disk::file_info(path)?.inode }))
     }
 
     /// Whether any client has the file open.
     pub(crate) fn is_in_use(&self) -> bool {
-        // If the disk has no locks, the wait for the turn reports that.
+        // If the disk has no locks, the wait for the write lock reports that.
         if TESTING_BYTE.lock(&self.database, Mode::Exclusive).is_err() {
             return false;
         }

@@ -6,9 +6,9 @@ pub(crate) mod fork;
 mod guards;
 mod locks;
 mod sql;
-mod turns;
+mod writer_locks;
 
 pub(crate) use alarm::{Alarm, Changes};
 pub(crate) use guards::Guards;
 pub(crate) use sql::Sql;
-pub(crate) use turns::TurnLocks;
+pub(crate) use writer_locks::WriterLocks;

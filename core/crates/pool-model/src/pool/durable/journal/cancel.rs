@@ -12,7 +12,7 @@ use smol_str::SmolStr;
 use super::{Journal, Wait};
 use crate::pool::checkpoint::{CANCEL_SIGNAL, CANCELLED, Checkpoint, CheckpointKind, EXPIRED, start_name};
 use crate::pool::durable::replay::CallId;
-use crate::pool::durable::replay::events::Event;
+use crate::pool::durable::replay::events::{Event, Interruption};
 
 #[derive(Debug, Default)]
 pub(super) struct Cancel {
@@ -38,7 +38,9 @@ impl Journal {
         let cancel = &mut self.cancel;
         for event in self.replay.events() {
             match event {
-                Event::Interrupted((began, calls)) if *began == signal.checkpoint.began => {
+                Event::Interrupted(Interruption { cancel_began, calls })
+                    if *cancel_began == signal.checkpoint.began =>
+                {
                     cancel.calls = calls.iter().cloned().collect();
                     cancel.is_decided = true;
                 }
@@ -97,7 +99,8 @@ impl Journal {
         let pending = self.get(CANCEL_SIGNAL).filter(|_| !self.cancel.is_decided);
         let Some(began) = pending.map(|signal| signal.checkpoint.began) else { return Vec::new() };
         self.cancel.is_decided = true;
-        self.replay.log(Event::Interrupted((began, self.cancel.calls.iter().cloned().collect())));
+        let calls = self.cancel.calls.iter().cloned().collect();
+        self.replay.log(Event::Interrupted(Interruption { cancel_began: began, calls }));
         // Otherwise they may be compensations, and end with their parent.
         if self.failed_calls().is_empty() {
             self.unfinished_children().cloned().collect()

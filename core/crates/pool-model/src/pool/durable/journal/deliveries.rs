@@ -128,7 +128,7 @@ impl Journal {
             || self.replay.has_unstored_error()
     }
 
-    /// The names and values of the signals that no call of the handler has got, and the news up to which that holds.
+    /// The names and values of the signals that no call of the handler has got, and the updates up to which that holds.
     #[must_use]
     pub fn untaken_signals(&self) -> (Vec<(SmolStr, Bytes)>, u64) {
         let firsts =
@@ -145,7 +145,7 @@ impl Journal {
         untaken.sort_by_key(|(_, stored)| stored.checkpoint.order);
         (
             untaken.into_iter().map(|(name, stored)| (name.clone(), stored.value.clone())).collect(),
-            self.seen.news,
+            self.seen.updates,
         )
     }
 

@@ -76,6 +76,47 @@ structs! {
         /// The names of the checkpoints.
         pub names: Vec<SmolStr>,
     }
+
+    /// A range of deliveries, by their numbers.
+    pub struct DeliveryRange {
+        /// The first one.
+        pub start: u64,
+        /// The one after the last.
+        pub end: u64,
+    }
+
+    /// How far a failed attempt has got.
+    pub struct AttemptProgress {
+        /// The number of outcomes that its handler had got.
+        pub outcome_count: u64,
+        /// The hash of its cursor, or 0.
+        pub cursor_hash: u64,
+    }
+
+    /// A line of `job.log`.
+    #[derive(Copy, PartialOrd, Ord)]
+    pub struct LoggedLine {
+        /// The hash of its text.
+        pub text_hash: u64,
+        /// Whether the function of a step ran meanwhile.
+        pub is_beside_function: bool,
+    }
+
+    /// The calls that a cancel ends.
+    pub struct Interruption {
+        /// The time of the cancel.
+        pub cancel_began: u64,
+        /// The names of the calls.
+        pub calls: Vec<SmolStr>,
+    }
+
+    /// What a language needs to make a stored error again.
+    pub struct ErrorDetail {
+        /// The name of the step that has failed.
+        pub name: SmolStr,
+        /// The bytes that the language has given.
+        pub detail: Bytes,
+    }
 }
 
 tagged! {
@@ -87,22 +128,22 @@ tagged! {
         Enqueued(Enqueued) = 2,
         /// The errors of this name do not count any more, so its function runs again.
         Retried(SmolStr) = 3,
-        /// The handler may never ask for the deliveries from the first number up to, but not including, the second.
-        PassedOver((u64, u64)) = 4,
-        /// An attempt has failed after this many outcomes, with this hash of its cursor or 0.
-        Failed((u64, u64)) = 5,
+        /// The handler may never ask for these deliveries.
+        PassedOver(DeliveryRange) = 4,
+        /// An attempt has failed.
+        Failed(AttemptProgress) = 5,
         /// A run has ended in a wait.
         Suspended(RunWrites) = 6,
-        /// The handler has logged a text with this hash; whether a function ran meanwhile.
-        Logged((u64, bool)) = 7,
+        /// The handler has logged a line.
+        Logged(LoggedLine) = 7,
         /// A branch has begun a call beside others, this many milliseconds after the start of its run.
         SlowBranch(u64) = 8,
         /// A retry must not undo this error.
         WentPast(WentPast) = 9,
-        /// The cancel of this time ends the calls with these names.
-        Interrupted((u64, Vec<SmolStr>)) = 10,
-        /// What a language needs to make the stored error of this function again.
-        ErrorDetail((SmolStr, Bytes)) = 11,
+        /// A cancel has ended some calls.
+        Interrupted(Interruption) = 10,
+        /// A step has failed with an error that its language can make again.
+        ErrorDetail(ErrorDetail) = 11,
         /// The calls of the last [`Event::Interrupted`] are made after all, and the cancel ends later ones.
         Spared(()) = 12,
     }
@@ -146,4 +187,39 @@ pub fn step_after<'a>(name: &str, checkpoint: &Checkpoint, events: &'a [Event]) 
         }
         _ => None,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::pool::wire::Wire;
+
+    #[test]
+    fn events_have_the_bytes_of_release_0_4_0() {
+        let name = SmolStr::new("pay");
+        let detail = Bytes::from_static(b"declined");
+        let calls = vec![name.clone()];
+        let events = [
+            (Event::PassedOver(DeliveryRange { start: 1, end: 2 }), (4_u8, (1_u64, 2_u64)).encode()),
+            (
+                Event::Failed(AttemptProgress { outcome_count: 1, cursor_hash: 2 }),
+                (5_u8, (1_u64, 2_u64)).encode(),
+            ),
+            (
+                Event::Logged(LoggedLine { text_hash: 1, is_beside_function: true }),
+                (7_u8, (1_u64, true)).encode(),
+            ),
+            (
+                Event::Interrupted(Interruption { cancel_began: 1, calls: calls.clone() }),
+                (10_u8, (1_u64, calls)).encode(),
+            ),
+            (
+                Event::ErrorDetail(ErrorDetail { name: name.clone(), detail: detail.clone() }),
+                (11_u8, (name, detail)).encode(),
+            ),
+        ];
+        for (event, stored) in events {
+            assert_eq!(event.encode(), stored, "{event:?}");
+        }
+    }
 }

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use smol_str::SmolStr;
 
 use super::Replay;
-use super::events::{CallEnd, Delivery, Event};
+use super::events::{AttemptProgress, CallEnd, Delivery, DeliveryRange, Event};
 use crate::pool::checkpoint::subject;
 
 /// A call of this run that has ended without its outcome.
@@ -29,7 +29,7 @@ pub(super) struct Failures {
     /// The functions that run again in the next run, whatever the handler has done after their errors.
     released: BTreeSet<SmolStr>,
     /// How far the last failed attempt has got that made progress: see [`Event::Failed`].
-    pub(super) last_failure: (u64, u64),
+    pub(super) last_failure: AttemptProgress,
 }
 
 /// What the next attempt does about the errors of this one.
@@ -117,7 +117,7 @@ impl Replay {
     #[must_use]
     pub fn error_detail(&self, name: &str) -> Option<Bytes> {
         self.events.iter().rev().find_map(|event| match event {
-            Event::ErrorDetail((failed, detail)) if failed == name => Some(detail.clone()),
+            Event::ErrorDetail(error) if error.name == name => Some(error.detail.clone()),
             _ => None,
         })
     }
@@ -125,9 +125,10 @@ impl Replay {
     /// Whether this run has got further than each failed attempt. New names alone are no progress: they may be random.
     #[must_use]
     pub fn is_further(&self) -> bool {
-        let (outcomes, cursor) = self.failures.last_failure;
+        let AttemptProgress { outcome_count, cursor_hash } = self.failures.last_failure;
         // A loop that goes on at a cursor gets as many outcomes in each run.
-        self.failures.outcomes.len() as u64 > outcomes || self.cursor.is_some_and(|now| now != cursor)
+        self.failures.outcomes.len() as u64 > outcome_count
+            || self.cursor.is_some_and(|now| now != cursor_hash)
     }
 
     /// The handler has failed with this text, or has postponed its task. A function runs again if the handler has failed
@@ -161,11 +162,15 @@ impl Replay {
         }
         attempt.kept.retain(|name| !retried.contains(name));
         if let Some(first) = errors.iter().find(|error| retried.contains(&error.name)) {
-            self.events.push(Event::PassedOver((first.number, self.last_number + 1)));
+            self.events
+                .push(Event::PassedOver(DeliveryRange { start: first.number, end: self.last_number + 1 }));
         }
         self.events.extend(retried.into_iter().map(Event::Retried));
         if self.is_further() {
-            self.events.push(Event::Failed((self.failures.outcomes.len() as u64, self.cursor.unwrap_or(0))));
+            self.events.push(Event::Failed(AttemptProgress {
+                outcome_count: self.failures.outcomes.len() as u64,
+                cursor_hash: self.cursor.unwrap_or(0),
+            }));
         }
         if self.new_work.is_asked_for {
             self.log_new_work();

@@ -1,37 +1,34 @@
 //! The lines that `job.log` has written in earlier runs. They never cause a write of events by themselves while a
-//! handler works: after a crash, its place in the replay says whether a line is new.
+//! handler works: after a crash, its position in the replay says whether a line is new.
 
 use std::collections::BTreeMap;
 
 use ponos_model::hash;
 
 use super::Replay;
-use super::events::Event;
+use super::events::{Event, LoggedLine};
 
 /// How many lines of one task are remembered.
 const MAX_LINES: usize = 1_000;
 
-/// The hash of a text, and whether a function of `once` ran when it was logged.
-pub(super) type Line = (u64, bool);
-
 #[derive(Debug, Default)]
 pub(super) struct Lines {
     /// How often earlier runs have logged each, and this one has not yet.
-    earlier: BTreeMap<Line, usize>,
+    earlier: BTreeMap<LoggedLine, usize>,
     /// Those of this run that are no events yet.
-    new: Vec<Line>,
+    new: Vec<LoggedLine>,
     count: usize,
     /// The count at the last call.
     passed: usize,
 }
 
 impl Lines {
-    pub(super) fn learn(&mut self, line: Line) {
+    pub(super) fn learn(&mut self, line: LoggedLine) {
         *self.earlier.entry(line).or_default() += 1;
         self.count += 1;
     }
 
-    fn take(&mut self, line: Line) -> bool {
+    fn take(&mut self, line: LoggedLine) -> bool {
         self.earlier.get_mut(&line).filter(|count| **count > 0).map(|count| *count -= 1).is_some()
     }
 }
@@ -40,13 +37,14 @@ impl Replay {
     /// Returns whether a line has to be written. `is_replaying`: an earlier run has got further than this one.
     pub fn is_new_line(&mut self, text: &str, is_beside_function: bool, is_replaying: bool) -> bool {
         let lines = &mut self.lines;
-        let text = hash::stable(text.as_bytes());
+        let text_hash = hash::stable(text.as_bytes());
+        let line = |is_beside_function| LoggedLine { text_hash, is_beside_function };
         // Two functions may well log the same text, and a replay calls only the second.
-        if lines.take((text, false)) || (!is_beside_function && lines.take((text, true))) {
+        if lines.take(line(false)) || (!is_beside_function && lines.take(line(true))) {
             return false;
         }
         if lines.count < MAX_LINES {
-            lines.new.push((text, is_beside_function));
+            lines.new.push(line(is_beside_function));
             lines.count += 1;
         }
         !is_replaying

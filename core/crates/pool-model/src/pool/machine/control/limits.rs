@@ -119,12 +119,12 @@ impl Machine<'_> {
         let prefix = if is_key { keys::held(name) } else { keys::holds(name) };
         // The tasks of a key that cannot start would all be held again.
         let most = self.bounds(name).filter(|_| is_key).map_or(MAX_RELEASED_ENTRIES, |bounds| {
-            let room = if bounds.interval > 0 {
+            let capacity = if bounds.interval > 0 {
                 0
             } else {
                 bounds.running.saturating_sub(self.account(name).running)
             };
-            room.clamp(2, MAX_RELEASED_ENTRIES as u64) as usize
+            capacity.clamp(2, MAX_RELEASED_ENTRIES as u64) as usize
         });
         let entries = self.page(&prefix, most);
         let blocked = self.blocked(name);

@@ -1,4 +1,4 @@
-//! Moves of ready tasks to another lane: with their tenant, or to a worker that may be able to read them.
+//! Moves of ready tasks to another queue prefix: with their tenant, or to a worker that may be able to read them.
 
 use bytes::Bytes;
 use smol_str::SmolStr;
@@ -38,7 +38,7 @@ impl Machine<'_> {
         for _ in 0..PAGE_ENTRIES {
             let next = self.store.range(&ready, &from, 1).pop();
             let Some(class) = next.and_then(|entry| Class::parse(&entry[1..])) else { return };
-            // A lane belongs to one group, except that of the tasks without a worker. So each task is checked.
+            // A queue prefix belongs to one group, except that of the tasks without a worker. So each task is checked.
             let queue = keys::queue(&class.key, &tenant);
             let start = if from.starts_with(&queue) { &from } else { &queue };
             let entry = self.store.range(&queue, start, 1).pop().filter(|_| class.group != group);
@@ -77,7 +77,7 @@ impl Machine<'_> {
         {
             self.set_state(&mut task, State::Ready, rank, worker);
         } else {
-            // Release 0.2.0 looks for such a task only in the lane of its group. So the other worker just gets a head start.
+            // Release 0.2.0 looks for such a task only in the queue prefix of its group. So the other worker just gets a head start.
             self.set_state(&mut task, State::Ready, rank, 0);
             self.notify(Notice::Wake(worker));
         }

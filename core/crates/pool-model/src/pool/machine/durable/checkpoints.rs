@@ -1,6 +1,6 @@
 //! Checkpoints, signals, and tasks that wait for them.
 //!
-//! Guarantees: a checkpoint has one outcome. A task waits only if its run has seen all news, and each piece of news ends the wait.
+//! Guarantees: a checkpoint has one outcome. A task waits only if its run has seen all updates, and each update ends the wait.
 //! So no wake-up is lost.
 
 use bytes::Bytes;
@@ -14,7 +14,7 @@ use crate::pool::command::{End, Record, Signal};
 use crate::pool::keys::{self, Fields, part};
 use crate::pool::machine::{CONFLICT, DONE, FENCED, FORMAT, Machine, NOT_FOUND, Reply, UPGRADE_DELAY_MS};
 use crate::pool::records::{State, Task};
-use crate::pool::task::news_of;
+use crate::pool::task::updates_of;
 use crate::pool::wire::Wire;
 
 impl Machine<'_> {
@@ -132,19 +132,19 @@ impl Machine<'_> {
     }
 
     /// Logs that a checkpoint was changed from outside, and saves its task.
-    pub(crate) fn add_news(&mut self, task: &mut Task, name: &[u8]) {
-        self.change_summary(task, |summary| summary.news += 1);
-        let news = part::NEWS.to_vec().number(self.summary(task).news);
-        self.put_part(task, news, Bytes::copy_from_slice(name));
+    pub(crate) fn add_update(&mut self, task: &mut Task, name: &[u8]) {
+        self.change_summary(task, |summary| summary.updates += 1);
+        let updates = part::UPDATES.to_vec().number(self.summary(task).updates);
+        self.put_part(task, updates, Bytes::copy_from_slice(name));
         self.save(task);
     }
 
     /// Wakes a task whose checkpoint has got its outcome from outside, or has its run look at that.
     pub(crate) fn announce(&mut self, mut task: Task, name: &[u8]) {
-        self.add_news(&mut task, name);
+        self.add_update(&mut task, name);
         match task.head.state {
             State::Waiting => self.enter(task),
-            State::Running => self.signal_worker(task.head.worker, &news_of(&task.id)),
+            State::Running => self.signal_worker(task.head.worker, &updates_of(&task.id)),
             _ => {}
         }
     }
@@ -153,7 +153,7 @@ impl Machine<'_> {
     pub(crate) fn suspend_run(&mut self, mut task: Task, end: &End) {
         let summary = self.summary(&task);
         let has_seen_all = Seen::decode(end.value.clone())
-            .is_some_and(|seen| seen.news == summary.news && seen.count <= summary.count);
+            .is_some_and(|seen| seen.updates == summary.updates && seen.count <= summary.count);
         let is_due = end.at <= self.now || (1..=self.now).contains(&task.head.deadline);
         task.head.crashes = 0;
         if !has_seen_all || is_due || self.header.format != FORMAT {
@@ -168,7 +168,7 @@ impl Machine<'_> {
     /// Starts a task afresh, unless a signal has come that its run does not know.
     pub(crate) fn begin_again(&mut self, mut task: Task, restart: &Bytes) {
         let restart =
-            Restart::decode(restart.clone()).filter(|restart| restart.news == self.summary(&task).news);
+            Restart::decode(restart.clone()).filter(|restart| restart.updates == self.summary(&task).updates);
         let Some(Restart { body, signals, .. }) = restart else { return self.requeue(task, 0) };
         self.clear_step_failure(&task, None);
         let lasting = [part::COMPENSATES, part::DEAD_LETTER]

@@ -94,7 +94,7 @@ impl Machine<'_> {
         let is_pending = new.checkpoint.is_pending();
         self.put_checkpoint(&mut parent, name, new);
         if is_pending {
-            self.add_news(&mut parent, name);
+            self.add_update(&mut parent, name);
         } else {
             self.announce(parent, name);
         }

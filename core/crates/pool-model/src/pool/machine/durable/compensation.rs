@@ -6,7 +6,7 @@ use crate::pool::checkpoint::{CANCEL_SIGNAL, EXPIRED, Stored};
 use crate::pool::keys::{self, Fields, Timer, part};
 use crate::pool::machine::Machine;
 use crate::pool::records::{Cause, State, Task};
-use crate::pool::task::news_of;
+use crate::pool::task::updates_of;
 
 impl Machine<'_> {
     /// The signal of a task that was asked to compensate.
@@ -27,7 +27,7 @@ impl Machine<'_> {
         task.head.deadline = 0;
         let signal = Stored { checkpoint: self.new_signal(0), value: Bytes::from_static(cause.as_bytes()) };
         self.put_checkpoint(task, CANCEL_SIGNAL.as_bytes(), signal);
-        self.add_news(task, CANCEL_SIGNAL.as_bytes());
+        self.add_update(task, CANCEL_SIGNAL.as_bytes());
         true
     }
 
@@ -44,7 +44,7 @@ impl Machine<'_> {
         let mut task = task.clone();
         self.ask_to_compensate(&mut task, cause);
         if state == State::Running {
-            self.signal_worker(task.head.worker, &news_of(&task.id));
+            self.signal_worker(task.head.worker, &updates_of(&task.id));
         } else if state.is_timed() || matches!(state, State::Parked | State::Open) {
             self.enter_with_all_retries(task);
         }

@@ -14,13 +14,13 @@ use crate::pool::records::{Cause, SUSPECTS, Session, State, Task};
 use crate::pool::wire::Wire;
 
 /// What a worker can still start.
-pub(crate) struct Room {
+pub(crate) struct Capacity {
     pub(crate) tasks: u32,
     pub(crate) suspects: u8,
     pub(crate) residents: bool,
 }
 
-impl Room {
+impl Capacity {
     fn fits(&self, class: &Class) -> bool {
         if class.mode == RESIDENT {
             self.residents
@@ -38,13 +38,13 @@ struct Candidate {
 }
 
 impl Machine<'_> {
-    /// Claims tasks for a worker until it has no room, or none may start.
-    pub(crate) fn claim(&mut self, sync: &Sync, session: &Session, room: &mut Room) {
+    /// Claims tasks for a worker until it has no capacity, or none may start.
+    pub(crate) fn claim(&mut self, sync: &Sync, session: &Session, capacity: &mut Capacity) {
         let freed = self.release_freed();
-        let mut candidates = self.candidates(sync, session, room, !freed.is_empty());
+        let mut candidates = self.candidates(sync, session, capacity, !freed.is_empty());
         let mut bytes = 0;
         loop {
-            candidates.retain(|each| each.is_foreign || room.fits(&each.class));
+            candidates.retain(|each| each.is_foreign || capacity.fits(&each.class));
             let mut turn: Option<(u64, Key)> = None;
             candidates.retain(|each| {
                 let front = self.front(&each.class);
@@ -78,8 +78,8 @@ impl Machine<'_> {
             let Some(size) = self.start(task, sync.worker) else { continue };
             bytes += size;
             if class.mode != RESIDENT {
-                room.suspects -= class.mode;
-                room.tasks = if class.mode == SUSPECTS { 0 } else { room.tasks - 1 };
+                capacity.suspects -= class.mode;
+                capacity.tasks = if class.mode == SUSPECTS { 0 } else { capacity.tasks - 1 };
             }
             // The turns of a limited kind order its suspended queues.
             if candidates[at].class.is_merged() && self.bounds(&keys::kind_limit(&*class.kind)).is_some() {
@@ -92,12 +92,12 @@ impl Machine<'_> {
         }
     }
 
-    /// The classes of a worker's lanes that have tasks and are not merged. If they are many, they are merged now.
+    /// The classes of a worker's queue prefixes that have tasks and are not merged. If they are many, they are merged now.
     fn single_classes(&mut self, worker: WorkerId, group: &str) -> Vec<Class> {
         let mut classes = Vec::new();
-        for lane in [keys::worker_lane(worker), keys::group_lane(group)] {
-            let prefix = keys::turns(&lane);
-            // Suspects and residents need another room than other tasks, so they are never merged.
+        for queue_prefix in [keys::worker_queues(worker), keys::group_queues(group)] {
+            let prefix = keys::turns(&queue_prefix);
+            // Suspects and residents need another capacity than other tasks, so they are never merged.
             let mut from = prefix.clone().then([u8::from(self.is_merged())]);
             while let Some(class) =
                 self.store.range(&prefix, &from, 1).pop().and_then(|entry| Class::parse(&entry[1..]))
@@ -118,20 +118,20 @@ impl Machine<'_> {
         &mut self,
         sync: &Sync,
         session: &Session,
-        room: &Room,
+        capacity: &Capacity,
         has_rivals: bool,
     ) -> Vec<Candidate> {
         let mut classes = self.single_classes(sync.worker, &session.group);
         classes.retain(|class| self.serves(sync.worker, class));
         // A worker that was woken but is full by now has to pass the wake-up on.
-        if self.is_merged() && (room.tasks > 0 || self.seat(sync.worker).is_some()) {
+        if self.is_merged() && (capacity.tasks > 0 || self.seat(sync.worker).is_some()) {
             let merged = self.merged_classes(sync.worker, &session.group, sync.profile);
             self.synced.more |= merged.is_none();
             classes.extend(merged.into_iter().flatten());
         }
         let mut candidates = Vec::new();
         for class in classes {
-            // What this worker leaves is for the next idle one. For its own lane that would be itself, without end.
+            // What this worker leaves is for the next idle one. For its own queue prefix that would be itself, without end.
             if class.worker.is_none() {
                 include(&mut self.touched, &class.key);
             }

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::claim::Room;
+use super::claim::Capacity;
 use crate::pool::command::{Claim, End, Leave, Sync, Synced};
 use crate::pool::constants::{IDLE_PAGE_ENTRIES, LOAD_SCALE, PAGE_ENTRIES, SIGNALS_PER_SYNC};
 use crate::pool::keys::{self, Class, Fields, RESIDENT, Timer};
@@ -80,8 +80,8 @@ impl Machine<'_> {
         self.delete_listed(&keys::member(worker));
         self.change_members(worker);
         if leave.crashed {
-            if !leave.place.is_empty() {
-                self.put(&keys::place(worker), leave.place.clone());
+            if !leave.location.is_empty() {
+                self.put(&keys::location(worker), leave.location.clone());
             }
             // A sync does it, because its reply reports the tasks that are given up.
             self.set_timer(self.now, Timer::Worker, Vec::new().number(worker).then([1]));
@@ -104,7 +104,7 @@ impl Machine<'_> {
         if claims.len().max(signals.len()) == PAGE_ENTRIES {
             self.set_timer(self.now, Timer::Worker, Vec::new().number(worker).then([u8::from(crashed)]));
         } else if crashed {
-            self.delete(&keys::place(worker));
+            self.delete(&keys::location(worker));
         }
     }
 
@@ -148,19 +148,20 @@ impl Machine<'_> {
             }
             self.run_timers();
         }
-        let mut room = Room { tasks: sync.room, suspects: sync.suspects, residents: sync.residents };
+        let mut capacity =
+            Capacity { tasks: sync.capacity, suspects: sync.suspects, residents: sync.residents };
         if session.draining || sync.recovers {
-            room = Room { tasks: 0, suspects: 0, residents: false };
+            capacity = Capacity { tasks: 0, suspects: 0, residents: false };
         }
         if sync.recovers {
             self.recover(sync);
         }
-        self.claim(sync, &session, &mut room);
-        if room.tasks > 0 && !self.synced.more {
-            let running = u64::from(sync.running) + u64::from(sync.room - room.tasks);
+        self.claim(sync, &session, &mut capacity);
+        if capacity.tasks > 0 && !self.synced.more {
+            let running = u64::from(sync.running) + u64::from(sync.capacity - capacity.tasks);
             let load = running * LOAD_SCALE / u64::from(sync.weight.max(1));
             let entry = keys::idle(&session.group).number(load).number(self.stamp()).number(worker);
-            (session.idle, session.suspects) = (entry.clone().into(), room.suspects);
+            (session.idle, session.suspects) = (entry.clone().into(), capacity.suspects);
             self.store.insert(entry);
             self.put(&keys::session(worker), session.encode());
         }
@@ -223,11 +224,11 @@ impl Machine<'_> {
     /// The first workers that are idle, and could start a task of a class.
     pub(crate) fn idle_workers(&self, class: &Class, most: usize) -> Vec<WorkerId> {
         let can_start = |worker: &WorkerId| {
-            let has_room = |session: Session| match class.mode {
+            let has_capacity = |session: Session| match class.mode {
                 RESIDENT => !session.draining,
                 _ => !session.idle.is_empty() && class.suspicion() <= session.suspects,
             };
-            self.serves(*worker, class) && self.session(*worker).is_some_and(has_room)
+            self.serves(*worker, class) && self.session(*worker).is_some_and(has_capacity)
         };
         if let Some(worker) = class.worker {
             return Some(worker).filter(can_start).into_iter().collect();

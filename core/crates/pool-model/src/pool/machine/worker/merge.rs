@@ -1,7 +1,7 @@
 //! Merged classes: the index by which a claim costs the same for any number of kinds.
 //!
-//! While many classes have ready tasks, each worker claims from two merged classes in their place: one for its own lane, and one
-//! for the lane of its group, which it shares with the workers that run the same kinds. This file creates and drops them, and
+//! While many classes have ready tasks, each worker claims from two merged classes in their place: one for its own queue prefix, and one
+//! for the queue prefix of its group, which it shares with the workers that run the same kinds. This file creates and drops them, and
 //! [`fronts`](super::fronts) keeps what they hold.
 //!
 //! They are derived from the ready queues, so they can be dropped at any time. Release 0.2.0 does not keep them up to date: they
@@ -159,7 +159,7 @@ impl Machine<'_> {
     fn fill(&mut self, into: &Class, worker: WorkerId) -> bool {
         let key = self.merged_key(into.version, merged::STATE);
         let mut state: Merged = self.record(&key).unwrap_or_default();
-        let prefix = keys::key(State::Ready as u8).then(into.lane()).then([keys::PLAIN]);
+        let prefix = keys::key(State::Ready as u8).then(into.queue_prefix()).then([keys::PLAIN]);
         while !state.is_filled && self.effort > 0 {
             self.effort -= EFFORT_PER_FILL_PAGE;
             let entries = self.store.range(&prefix, &state.cursor, FILL_PAGE_ENTRIES);

@@ -45,8 +45,8 @@ impl Machine<'_> {
             }
             return classes;
         }
-        for lane in [keys::worker_lane(worker), keys::group_lane(&group)] {
-            let prefix = keys::turns(&lane);
+        for queue_prefix in [keys::worker_queues(worker), keys::group_queues(&group)] {
+            let prefix = keys::turns(&queue_prefix);
             let mut from = prefix.clone();
             while classes.len() < FEW_CLASSES
                 && let Some(class) =

@@ -1,7 +1,7 @@
 //! The number of units that each part should have. No guarantee of a limit depends on this file.
 
 use super::Draft;
-use crate::pool::parts::grant::{RATE, RUNNING, Units, WAITING, Whole};
+use crate::pool::parts::grant::{RATE, RUNNING, TotalLimit, Units, WAITING};
 
 /// If a part has started no task in its turn, its workers are busy, and its turn is longer by this factor.
 const UNUSED_TURN_FACTOR: u64 = 2;
@@ -34,21 +34,21 @@ pub(super) fn stretch_turns(drafts: &mut [Draft<'_>]) {
 }
 
 /// The targets, in the order of the drafts.
-pub(super) fn of(whole: &Whole, drafts: &[Draft<'_>], now: u64) -> Vec<Units> {
+pub(super) fn of(total: &TotalLimit, drafts: &[Draft<'_>], now: u64) -> Vec<Units> {
     let mut order: Vec<usize> = (0..drafts.len()).collect();
-    order.sort_by_key(|position| drafts[*position].rank(whole, now));
+    order.sort_by_key(|position| drafts[*position].rank(total, now));
     let ranked: Vec<_> = order.iter().map(|position| &drafts[*position]).collect();
-    let held = [RUNNING, WAITING, RATE]
-        .map(|sort| Vec::from_iter(ranked.iter().map(|draft| draft.ledger.held(sort))));
-    let mut shares = held.clone();
+    let granted = [RUNNING, WAITING, RATE]
+        .map(|sort| Vec::from_iter(ranked.iter().map(|draft| draft.ledger.granted(sort))));
+    let mut shares = granted.clone();
     if ranked.iter().any(|draft| draft.reading.is_blocked) {
-        let served = served(whole, &ranked, now);
-        shares[RUNNING] = permits(&ranked, &held[RUNNING], &served);
+        let served = served(total, &ranked, now);
+        shares[RUNNING] = permits(&ranked, &granted[RUNNING], &served);
         let wants = ranked.iter().zip(&served).map(|(draft, is_served)| draft.wanted_rate(*is_served, now));
-        shares[RATE] = divide(&ranked, &held[RATE], &wants.collect::<Vec<_>>(), &served);
+        shares[RATE] = divide(&ranked, &granted[RATE], &wants.collect::<Vec<_>>(), &served);
     }
-    if whole.units[WAITING].is_some() {
-        shares[WAITING] = places_in_queue(&ranked, &held[WAITING]);
+    if total.units[WAITING].is_some() {
+        shares[WAITING] = queue_capacities(&ranked, &granted[WAITING]);
     }
     let mut targets = vec![Units::default(); drafts.len()];
     for (rank, position) in order.into_iter().enumerate() {
@@ -58,54 +58,54 @@ pub(super) fn of(whole: &Whole, drafts: &[Draft<'_>], now: u64) -> Vec<Units> {
 }
 
 /// Chooses the parts that may start tasks now. A start needs a permit and a rate, so both go to the same parts.
-fn served(whole: &Whole, ranked: &[&Draft<'_>], now: u64) -> Vec<bool> {
-    let all_held =
-        |sort: usize| whole.units[sort].map(|_| ranked.iter().map(|draft| draft.ledger.held(sort)).sum());
-    let mut places: u64 = [RUNNING, RATE].into_iter().filter_map(all_held).min().unwrap_or(0);
+fn served(total: &TotalLimit, ranked: &[&Draft<'_>], now: u64) -> Vec<bool> {
+    let all_granted =
+        |sort: usize| total.units[sort].map(|_| ranked.iter().map(|draft| draft.ledger.granted(sort)).sum());
+    let mut capacities: u64 = [RUNNING, RATE].into_iter().filter_map(all_granted).min().unwrap_or(0);
     let mut served = Vec::new();
     for draft in ranked {
-        let is_served = places > 0
+        let is_served = capacities > 0
             && (draft.reading.is_blocked
-                || draft.has_unused_turn(whole, now)
-                || draft.is_between_tasks(whole, now));
-        places -= u64::from(is_served);
+                || draft.has_unused_turn(total, now)
+                || draft.is_between_tasks(total, now));
+        capacities -= u64::from(is_served);
         served.push(is_served);
     }
     served
 }
 
-fn permits(ranked: &[&Draft<'_>], held: &[u64], served: &[bool]) -> Vec<u64> {
+fn permits(ranked: &[&Draft<'_>], granted: &[u64], served: &[bool]) -> Vec<u64> {
     let wants = ranked.iter().zip(served).map(|(draft, is_served)| draft.wanted_permits(*is_served));
     let mut wants: Vec<_> = wants.collect();
-    let fair = divide(ranked, held, &wants, served);
+    let fair = divide(ranked, granted, &wants, served);
     // A task that should make way may run for days. So the other parts share the remaining permits meanwhile.
     let is_pinned = |rank: usize| ranked[rank].is_yielding() && ranked[rank].used(RUNNING) > fair[rank];
-    let mut movable = held.to_vec();
+    let mut movable = granted.to_vec();
     for rank in (0..ranked.len()).filter(|rank| is_pinned(*rank)) {
-        movable[rank] = held[rank].saturating_sub(ranked[rank].used(RUNNING));
+        movable[rank] = granted[rank].saturating_sub(ranked[rank].used(RUNNING));
         wants[rank] = 0;
     }
     let shares = divide(ranked, &movable, &wants, served);
     (0..ranked.len()).map(|rank| if is_pinned(rank) { fair[rank] } else { shares[rank] }).collect()
 }
 
-fn places_in_queue(ranked: &[&Draft<'_>], held: &[u64]) -> Vec<u64> {
+fn queue_capacities(ranked: &[&Draft<'_>], granted: &[u64]) -> Vec<u64> {
     let wants: Vec<_> = ranked.iter().map(|draft| draft.used(WAITING) + draft.reading.arriving).collect();
-    let short: Vec<_> = wants.iter().zip(held).map(|(want, held)| want > held).collect();
-    if wants.iter().sum::<u64>() > held.iter().sum() {
+    let short: Vec<_> = wants.iter().zip(granted).map(|(want, granted)| want > granted).collect();
+    if wants.iter().sum::<u64>() > granted.iter().sum() {
         // The arriving tasks are refused. Unused places go to the parts that have more tasks than places.
         ranked.iter().map(|draft| draft.used(WAITING)).collect()
     } else if short.contains(&true) {
-        divide(ranked, held, &wants, &short)
+        divide(ranked, granted, &wants, &short)
     } else {
-        held.to_vec()
+        granted.to_vec()
     }
 }
 
 /// Meets the wants as far as it can. The parts that are `growing` get half of the rest, and the other half stays where it is.
-fn divide(ranked: &[&Draft<'_>], held: &[u64], wants: &[u64], growing: &[bool]) -> Vec<u64> {
-    let all: u64 = held.iter().sum();
-    let mut shares = vec![0; held.len()];
+fn divide(ranked: &[&Draft<'_>], granted: &[u64], wants: &[u64], growing: &[bool]) -> Vec<u64> {
+    let all: u64 = granted.iter().sum();
+    let mut shares = vec![0; granted.len()];
     // One unit for each comes first, so that no part starves.
     let rest = fill(&mut shares, &Vec::from_iter(wants.iter().map(|want| (*want).min(1))), all);
     let weighted = by_weight(ranked, wants, all);
@@ -113,7 +113,7 @@ fn divide(ranked: &[&Draft<'_>], held: &[u64], wants: &[u64], growing: &[bool]) 
     let rest = fill(&mut shares, wants, rest);
     let headroom: Vec<_> = growing.iter().map(|is_growing| if *is_growing { all } else { 0 }).collect();
     let unwanted = fill(&mut shares, &headroom, rest / 2);
-    fill(&mut shares, held, rest.div_ceil(2) + unwanted);
+    fill(&mut shares, granted, rest.div_ceil(2) + unwanted);
     shares
 }
 
@@ -161,25 +161,25 @@ impl Draft<'_> {
         self.used(RUNNING) > self.before.permits
     }
 
-    fn has_unused_turn(&self, whole: &Whole, now: u64) -> bool {
+    fn has_unused_turn(&self, total: &TotalLimit, now: u64) -> bool {
         let is_unused = self.used(WAITING) > 0 && self.reading.account.next <= self.before.first_next;
-        is_unused && whole.can_start(&self.before) && now < self.before.since + UNUSED_TURN_FACTOR * self.turn
+        is_unused && total.can_start(&self.before) && now < self.before.since + UNUSED_TURN_FACTOR * self.turn
     }
 
     /// Whether its next task probably only waits for a worker.
-    fn is_between_tasks(&self, whole: &Whole, now: u64) -> bool {
+    fn is_between_tasks(&self, total: &TotalLimit, now: u64) -> bool {
         let has_just_started = now < self.reading.account.next + self.turn / PAUSES_PER_TURN;
-        self.used(WAITING) > 0 && has_just_started && self.rank(whole, now) == Rank::InTurn
+        self.used(WAITING) > 0 && has_just_started && self.rank(total, now) == Rank::InTurn
     }
 
-    fn rank(&self, whole: &Whole, now: u64) -> Rank {
+    fn rank(&self, total: &TotalLimit, now: u64) -> Rank {
         let since = self.before.since;
-        let can_start = whole.can_start(&self.before);
-        if whole.units[RUNNING].is_some() && self.is_yielding() {
+        let can_start = total.can_start(&self.before);
+        if total.units[RUNNING].is_some() && self.is_yielding() {
             Rank::Yielding
         } else if !can_start && self.reading.is_blocked {
             Rank::WaitingSince(since)
-        } else if (can_start && now < since + self.busy_turn) || self.has_unused_turn(whole, now) {
+        } else if (can_start && now < since + self.busy_turn) || self.has_unused_turn(total, now) {
             Rank::InTurn
         } else {
             Rank::HoldingFor(now.saturating_sub(since))
@@ -196,7 +196,7 @@ impl Draft<'_> {
         match (is_served, is_in_use) {
             (true, _) => u64::MAX,
             // Its need is unknown, so it gives up units until it is blocked.
-            (false, true) => self.ledger.held(RATE) * 3 / 4,
+            (false, true) => self.ledger.granted(RATE) * 3 / 4,
             (false, false) => 0,
         }
     }

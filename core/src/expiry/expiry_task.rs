@@ -1,4 +1,4 @@
-//! The janitor of a client: it stores [alarms](ponos_model::alarm), and handles the due alarms of all clients.
+//! The expiry task of a client: it stores [alarms](ponos_model::alarm), and handles the due alarms of all clients.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -44,15 +44,15 @@ const MAX_CLOSING_TIME: Duration = Duration::from_secs(2);
 const MAX_UNSTORED_ALARMS: usize = 100_000;
 
 /// It works until the client is closed, or is dropped with all its maps and streams.
-pub(crate) struct Janitor {
+pub(crate) struct ExpiryTask {
     agenda: Arc<Agenda>,
     /// Absent if the client was made outside of a runtime.
     tasks: Option<Tasks>,
 }
 
-/// What the janitor's task works on.
+/// What the expiry task's task works on.
 struct Agenda {
-    /// A store in memory ends with its last user, and the janitor is none.
+    /// A store in memory ends with its last user, and the expiry task is none.
     engine: Weak<dyn Engine>,
     timeout: Duration,
     unstored: Mutex<BTreeSet<Alarm>>,
@@ -63,7 +63,7 @@ struct Agenda {
     has_warned: AtomicBool,
 }
 
-impl Janitor {
+impl ExpiryTask {
     pub(crate) fn start(engine: &Arc<dyn Engine>, timeout: Duration) -> Arc<Self> {
         let agenda = Arc::new(Agenda {
             engine: Arc::downgrade(engine),

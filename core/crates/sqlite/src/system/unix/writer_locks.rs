@@ -23,9 +23,9 @@ fn own_bytes(offset: i64) -> Bytes {
     (offset, std::process::id().into())
 }
 
-pub(crate) struct TurnLocks(PrivateFile);
+pub(crate) struct WriterLocks(PrivateFile);
 
-impl TurnLocks {
+impl WriterLocks {
     pub(crate) fn open(path: &Path, database: &File, client: u64) -> io::Result<Self> {
         let pass = fork::enter();
         let file = locks::open_beside(path, database)?;

@@ -18,12 +18,12 @@ const fn byte_of(client: u64) -> Byte {
     Byte::numbered(2 + (client >> 3))
 }
 
-pub(crate) struct TurnLocks {
+pub(crate) struct WriterLocks {
     file: File,
     client: u64,
 }
 
-impl TurnLocks {
+impl WriterLocks {
     pub(crate) fn open(path: &Path, _database: &File, client: u64) -> io::Result<Self> {
         let file = locks::open(path, true)?;
         byte_of(client).lock(&file, Mode::Shared)?;
@@ -76,7 +76,7 @@ impl TurnLocks {
     }
 }
 
-impl Drop for TurnLocks {
+impl Drop for WriterLocks {
     fn drop(&mut self) {
         drop(byte_of(self.client).unlock(&self.file));
     }

@@ -1,6 +1,6 @@
 -- Removes the map with the head `meta`, and tells its copies as of a clear by the write `id`. Returns that message, unless the map
 -- was empty. The empty log stays as long as the tombstone, so that the next generation is higher even if the clock is set back.
-local function end_life(id, tombstone_ms)
+local function end_incarnation(id, tombstone_ms)
   local generation, revision = struct.unpack('>I8I8', meta)
   local empty = redis.call('HLEN', hash) == 1 + redis.call('HEXISTS', hash, '\255\0\0\0\0run')
   redis.call('UNLINK', hash)

@@ -1,9 +1,9 @@
-//! The rota of a worker: which part of a pool gets its free room (start-time fair queueing, Goyal, Vin and Cheng, 1996).
+//! The scheduler of a worker: which part of a pool gets its free capacity (start-time fair queueing, Goyal, Vin and Cheng, 1996).
 //!
-//! Room that was divided evenly would make small claims, each at the cost of a large one. So parts with a backlog take turns, and
-//! get all room in their turn.
+//! Capacity that was divided evenly would make small claims, each at the cost of a large one. So parts with a backlog take turns, and
+//! get all capacity in their turn.
 //!
-//! Guarantees: the syncs under way never ask for more than the free room. While room is scarce, each part with a backlog gets starts
+//! Guarantees: the syncs under way never ask for more than the free capacity. While capacity is scarce, each part with a backlog gets starts
 //! in proportion to its weight, and is ahead of another by at most two turns.
 
 /// A turn ends after this time, or after as many starts as fill the worker several times.
@@ -25,9 +25,9 @@ const START_COST: u128 = 1 << 32;
 /// A worker's knowledge of the ready tasks in a part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Supply {
-    /// The worker has to ask with some room, or the part will not wake it.
+    /// The worker has to ask with some capacity, or the part will not wake it.
     Unknown,
-    /// Its last sync has filled all the room that it had.
+    /// Its last sync has filled all the capacity that it had.
     Backlog,
     /// The part lists the worker as idle, and wakes it for new tasks.
     Empty,
@@ -36,9 +36,9 @@ enum Supply {
 #[derive(Clone, Debug)]
 struct Part {
     supply: Supply,
-    /// The room of its sync under way; after that, the room that the tasks of that sync have freed.
+    /// The capacity of its sync under way; after that, the capacity that the tasks of that sync have freed.
     reserved: usize,
-    /// The tasks of its last sync whose room it keeps when they end.
+    /// The tasks of its last sync whose capacity it keeps when they end.
     awaited_ends: usize,
     /// Its starts, in virtual time.
     service: u128,
@@ -54,9 +54,9 @@ struct Turn {
     starts_left: usize,
 }
 
-/// See the [module](self). `room` is always the worker's whole free room, and `now` is in milliseconds.
+/// See the [module](self). `capacity` is always the worker's whole free capacity, and `now` is in milliseconds.
 #[derive(Debug)]
-pub struct Rota {
+pub struct PartScheduler {
     parts: Vec<Part>,
     turn: Option<Turn>,
     /// The service of the part whose turn has begun last.
@@ -67,7 +67,7 @@ pub struct Rota {
 }
 
 impl Part {
-    fn wants_room(&self) -> bool {
+    fn wants_capacity(&self) -> bool {
         self.supply != Supply::Empty && !self.is_absent
     }
 
@@ -80,8 +80,8 @@ impl Part {
     }
 }
 
-impl Rota {
-    /// The rota of a worker that has joined no part yet.
+impl PartScheduler {
+    /// The scheduler of a worker that has joined no part yet.
     #[must_use]
     pub fn new(parts: usize, concurrency: usize, tasks_per_sync: usize) -> Self {
         let part = Part {
@@ -103,28 +103,28 @@ impl Rota {
         }
     }
 
-    /// The room that no sync of another part has asked for.
+    /// The capacity that no sync of another part has asked for.
     #[must_use]
-    pub fn room_for(&self, index: usize, room: usize) -> usize {
-        (room + self.parts[index].reserved).saturating_sub(self.reserved())
+    pub fn capacity_for(&self, index: usize, capacity: usize) -> usize {
+        (capacity + self.parts[index].reserved).saturating_sub(self.reserved())
     }
 
     /// The parts that should sync now, only to claim.
-    pub fn called(&self, room: usize, now: u64) -> impl Iterator<Item = usize> {
-        let leader = self.leader(now).filter(|_| room > self.reserved());
-        let has_plenty = leader.is_some_and(|leader| self.has_plenty(leader, room));
-        // A backlog waits for the room of a sync under way, because a small claim costs nearly as much as a full one.
-        let is_remnant = self.has_reservations() && room < self.reserved() + self.tasks_per_sync;
+    pub fn called(&self, capacity: usize, now: u64) -> impl Iterator<Item = usize> {
+        let leader = self.leader(now).filter(|_| capacity > self.reserved());
+        let has_plenty = leader.is_some_and(|leader| self.has_plenty(leader, capacity));
+        // A backlog waits for the capacity of a sync under way, because a small claim costs nearly as much as a full one.
+        let is_remnant = self.has_reservations() && capacity < self.reserved() + self.tasks_per_sync;
         let leader = leader.filter(|leader| !is_remnant || self.parts[*leader].supply != Supply::Backlog);
         (0..self.parts.len()).filter(move |index| {
             let part = &self.parts[*index];
-            part.wants_room() && !part.has_reservation() && (has_plenty || leader == Some(*index))
+            part.wants_capacity() && !part.has_reservation() && (has_plenty || leader == Some(*index))
         })
     }
 
-    /// Reserves room for a sync of a part, and returns how much.
-    pub fn reserve(&mut self, index: usize, room: usize, now: u64) -> usize {
-        let free = self.room_for(index, room);
+    /// Reserves capacity for a sync of a part, and returns how much.
+    pub fn reserve(&mut self, index: usize, capacity: usize, now: u64) -> usize {
+        let free = self.capacity_for(index, capacity);
         let part = &mut self.parts[index];
         if part.supply == Supply::Empty {
             part.supply = Supply::Unknown;
@@ -142,25 +142,25 @@ impl Rota {
                 starts_left: self.turn_starts(index),
             });
         }
-        let allowed = if self.has_plenty(leader, room) {
+        let allowed = if self.has_plenty(leader, capacity) {
             free
         } else if leader == index || self.may_refill(index, free, now) {
             self.turn_starts(index)
         } else {
             0
         };
-        let useful = self.useful_room(index, free);
+        let useful = self.useful_capacity(index, free);
         self.parts[index].reserved = useful.min(allowed).min(self.tasks_per_sync);
         self.parts[index].reserved
     }
 
-    /// Counts the reply to a sync that had `asked` room. `is_listed_idle` says that the part has nothing more.
+    /// Counts the reply to a sync that had `asked` capacity. `is_listed_idle` says that the part has nothing more.
     pub fn settle(&mut self, index: usize, asked: usize, starts: usize, is_listed_idle: bool) {
-        // Starts from room that nobody else wanted are not held against it.
+        // Starts from capacity that nobody else wanted are not held against it.
         let most = self.clock + self.parts[index].cost(2 * self.turn_starts(index));
         let part = &mut self.parts[index];
         part.service = (part.service.max(self.clock) + part.cost(starts)).min(most.max(part.service));
-        // The started tasks have left the free room, and must not count twice.
+        // The started tasks have left the free capacity, and must not count twice.
         part.reserved = 0;
         part.awaited_ends = starts;
         if is_listed_idle {
@@ -173,7 +173,7 @@ impl Rota {
         }
     }
 
-    /// Keeps the room of a task that has ended for the next sync of its part, unless the reservation has ended.
+    /// Keeps the capacity of a task that has ended for the next sync of its part, unless the reservation has ended.
     pub fn note_end(&mut self, index: usize) {
         let part = &mut self.parts[index];
         if part.awaited_ends > 0 {
@@ -211,7 +211,7 @@ impl Rota {
     #[must_use]
     pub fn is_contested(&self, index: usize) -> bool {
         self.parts[index].supply == Supply::Backlog
-            && self.parts.iter().filter(|part| part.wants_room()).count() > 1
+            && self.parts.iter().filter(|part| part.wants_capacity()).count() > 1
     }
 
     /// Sets the sum of the shares of the tenants that wait in a part.
@@ -235,38 +235,43 @@ impl Rota {
         self.parts.iter().any(Part::has_reservation)
     }
 
-    fn useful_room(&self, index: usize, free: usize) -> usize {
+    fn useful_capacity(&self, index: usize, free: usize) -> usize {
         if self.parts[index].supply != Supply::Backlog {
             // Most likely it has one task or none, and another part may be woken meanwhile.
             return free.div_ceil(2);
         }
-        // A few tasks would need one more call for their ends, and the other part soon uses their room.
+        // A few tasks would need one more call for their ends, and the other part soon uses their capacity.
         if free < MIN_TASKS_BESIDE_A_SYNC && self.has_reservations() { 0 } else { free }
     }
 
     fn live_turn(&self, now: u64) -> Option<Turn> {
-        self.turn
-            .filter(|turn| now < turn.ends_at && turn.starts_left > 0 && self.parts[turn.part].wants_room())
+        self.turn.filter(|turn| {
+            now < turn.ends_at && turn.starts_left > 0 && self.parts[turn.part].wants_capacity()
+        })
     }
 
     /// The part whose turn it is, or is next.
     fn leader(&self, now: u64) -> Option<usize> {
         self.live_turn(now).map(|turn| turn.part).or_else(|| {
-            let wanting = self.parts.iter().enumerate().filter(|(_, part)| part.wants_room());
+            let wanting = self.parts.iter().enumerate().filter(|(_, part)| part.wants_capacity());
             wanting.min_by_key(|(_, part)| (part.service, part.supply)).map(|(index, _)| index)
         })
     }
 
-    /// Whether there is room for a full sync beside that of the leader.
-    fn has_plenty(&self, leader: usize, room: usize) -> bool {
-        self.room_for(leader, room) >= 2 * self.tasks_per_sync
+    /// Whether there is capacity for a full sync beside that of the leader.
+    fn has_plenty(&self, leader: usize, capacity: usize) -> bool {
+        self.capacity_for(leader, capacity) >= 2 * self.tasks_per_sync
     }
 
     /// A light part has short turns, or its tenants would wait long between two of them.
     fn turn_starts(&self, index: usize) -> usize {
         let weight = self.parts[index].weight;
-        let heaviest =
-            self.parts.iter().filter(|part| part.wants_room()).map(|part| part.weight).fold(weight, u64::max);
+        let heaviest = self
+            .parts
+            .iter()
+            .filter(|part| part.wants_capacity())
+            .map(|part| part.weight)
+            .fold(weight, u64::max);
         (self.starts_per_turn as u64).saturating_mul(weight).div_ceil(heaviest) as usize
     }
 
