@@ -55,12 +55,8 @@ typed_tools() {
 }
 
 licences() {
-    if command -v cargo-deny >/dev/null; then
-        cargo deny check licenses bans sources
-    else
-        python3 tools/lint/licenses.py
-    fi
-    .venv/bin/python tools/lint/licenses.py wheel
+    cargo deny --log-level error check licenses bans sources
+    .venv/bin/python tools/lint/wheel_licences.py
 }
 
 python_lint() {

@@ -74,6 +74,12 @@ setup_nextest() {
         CARGO_PROFILE_DEV_DEBUG=0 cargo install --quiet --locked --debug --force --root "$programs" "cargo-nextest@$version"
 }
 
+setup_cargo_deny() {
+    local version=0.19.0
+    runs cargo-deny || conda_program cargo-deny "$version" ||
+        CARGO_PROFILE_DEV_DEBUG=0 cargo install --quiet --locked --debug --force --root "$programs" "cargo-deny@$version"
+}
+
 setup_actionlint() {
     local version=1.7.12
     runs actionlint || conda_program actionlint "$version" ||

@@ -38,7 +38,7 @@ impl Pool {
 impl Worker {
     #[doc(hidden)]
     pub fn runtime(&self) -> &Runtime<SharedRun> {
-        &self.crew.runtime
+        &self.supervisor.runtime
     }
 
     #[doc(hidden)]

@@ -243,7 +243,7 @@ async fn little_moves_when_a_tenth_worker_comes_and_when_the_oldest_goes() -> Re
     let went = moved(&before, &team);
     println!("of 1,024 residents {came} moved when the tenth worker came, and {went} when the oldest went");
     assert!(team.running.lock().twice.is_empty(), "{:?}", team.running.lock().twice);
-    // Ids are random, and rarely none is found with which the oldest has at most 122: `model/pool/assign_tests.rs` has that bound.
+    // Ids are random, and rarely none is found with which the oldest has at most 122: `pool/worker/assign_tests.rs` has that bound.
     assert!((1..=112).contains(&came) && (1..=135).contains(&went), "{came}, {went}");
     Ok(())
 }

@@ -379,7 +379,7 @@ async fn an_event_stays_with_its_handler_for_longer_than_it_may_be_unanswered() 
     Ok(())
 }
 
-/// H9; the other properties of calls are in `model/call_tests.rs`.
+/// H9; the other properties of calls are in `handler/call_tests.rs`.
 #[tokio::test]
 async fn a_handler_may_acknowledge_and_write_in_one_step() -> Result<()> {
     let client = Ponos::open("memory://serve-step").await?;

@@ -1,4 +1,4 @@
-//! The lease of a worker or consumer: the clock and the waiting around `model/lease.rs`. An engine only stores heartbeats.
+//! The lease of a worker or consumer: the clock and the waiting around `model/src/handler/lease.rs`. An engine only stores heartbeats.
 
 use std::convert::Infallible;
 use std::future::pending;

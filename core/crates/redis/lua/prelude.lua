@@ -14,7 +14,7 @@ if server_run == 'packed' then
   end
   server_run = table.remove(ARGV)
 end
--- Refuses a write that its client has given up: see connection/fence.rs. An epoch below 0 also raises the fence.
+-- Refuses a write that its client has given up: see src/fence.rs. An epoch below 0 also raises the fence.
 do
   local count = #ARGV
   local fence, signed_epoch = ARGV[count - 1], ARGV[count]

@@ -18,6 +18,7 @@ mod codec;
 pub mod connection;
 mod constants;
 mod expiry;
+mod fence;
 mod findings;
 mod losses;
 mod map;

@@ -140,7 +140,7 @@ pub(super) fn tombstone(head: &[u8]) -> Vec<u8> {
     [head, b"-"].concat()
 }
 
-/// The hash that has a client's [fence](crate::connection::fence) for the object with this first key. `None` for other keys.
+/// The hash that has a client's [fence](crate::fence) for the object with this first key. `None` for other keys.
 ///
 /// It begins with the object's name, so the rights for the object cover it. It ends as a [`tombstone`] does, so that the exports of
 /// all releases leave it out.

@@ -6,8 +6,8 @@ use ponos_model::error::Error;
 
 use super::answers;
 use super::args::Args;
-use super::connection::fence::Fence;
 use super::constants::LINE_MARKER;
+use crate::fence::Fence;
 
 /// A script, as it is for single servers and for the nodes of a cluster.
 pub(super) struct Script {

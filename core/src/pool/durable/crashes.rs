@@ -176,7 +176,7 @@ impl Runner {
     #[boxed]
     async fn until_crashed_code_ends(&self, run: &Run) {
         // In a language that does not unwind, a function that calls its job after the crash never ends.
-        let never_unwinds = self.crew.durable.rounds.borrow().never_unwinds;
+        let never_unwinds = self.supervisor.durable.rounds.borrow().never_unwinds;
         let limit = if never_unwinds { PATIENCE } else { MAX_UNWIND_TIME };
         let ended = async {
             if self.runtime.host == Host::Foreign {

@@ -129,10 +129,10 @@ impl Runner {
         // Without its last events, the next run is like one after a crash.
         if self.write_events(run).await.is_ok() && is_cached {
             let snapshot = run.journal().snapshot();
-            self.crew.durable.journals.lock().entry(self.index).or_default().insert(
+            self.supervisor.durable.journals.lock().entry(self.index).or_default().insert(
                 &run.task,
                 snapshot,
-                self.crew.size(),
+                self.supervisor.size(),
             );
         }
     }

@@ -19,7 +19,7 @@ impl Worker {
     /// Ends the last round of the language's event loop, and waits for the next. Returns false when the worker has ended.
     #[doc(hidden)]
     pub async fn next_round(&self, never_unwinds: bool) -> bool {
-        let rounds = &self.crew.durable.rounds;
+        let rounds = &self.supervisor.durable.rounds;
         rounds.send_modify(|rounds| {
             rounds.has_event_loop = true;
             rounds.never_unwinds = never_unwinds;
@@ -43,14 +43,22 @@ impl Job {
     pub(super) async fn let_language_run(&self) {
         let runner = &self.runner;
         tokio::task::yield_now().await;
-        if runner.crew.durable.rounds.borrow().has_event_loop {
+        if runner.supervisor.durable.rounds.borrow().has_event_loop {
             let mut round = 0;
             // A round that has started may be in front of the last outcome.
-            runner.crew.durable.rounds.send_if_modified(|rounds| {
+            runner.supervisor.durable.rounds.send_if_modified(|rounds| {
                 round = rounds.started + 1;
                 std::mem::replace(&mut rounds.wanted, round) != round
             });
-            drop(runner.crew.durable.rounds.subscribe().wait_for(|rounds| rounds.finished >= round).await);
+            drop(
+                runner
+                    .supervisor
+                    .durable
+                    .rounds
+                    .subscribe()
+                    .wait_for(|rounds| rounds.finished >= round)
+                    .await,
+            );
         } else if runner.runtime.host == Host::Foreign || self.run.handles() > 1 {
             runner.runtime.until_fetch().await;
             time::sleep_awake(time::awake() + THREAD_PAUSE).await;

@@ -20,6 +20,7 @@ use crate::pool::worker::run::Run;
 use crate::pool::worker::runner::Runner;
 
 impl DurableHooks for Run {
+    type Runner = Runner;
     type RunState = RunState;
     type WorkerState = WorkerState;
 

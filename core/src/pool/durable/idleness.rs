@@ -53,7 +53,7 @@ impl Job {
         let was_just_stopped =
             self.run.durable.stopped_at.get().is_some_and(|at| time::awake() < *at + PATIENCE);
         let is_unwinding = was_just_stopped
-            && !self.runner.crew.durable.rounds.borrow().never_unwinds
+            && !self.runner.supervisor.durable.rounds.borrow().never_unwinds
             && self.run.call.status().stage == Stage::Running;
         if is_unwinding || !self.run.journal().take_late_branch() {
             return;

@@ -24,7 +24,7 @@ const FEW_AWAITED: usize = 4;
 impl Runner {
     #[boxed]
     pub(super) async fn read_journal(&self, task: &Task) -> Result<Snapshot> {
-        let cached = self.crew.durable.journals.lock().entry(self.index).or_default().take(&task.id);
+        let cached = self.supervisor.durable.journals.lock().entry(self.index).or_default().take(&task.id);
         if let Some((before, snapshot)) = cached
             && let Some(snapshot) = self.catch_up(task, before.head.starts, snapshot).await?
         {

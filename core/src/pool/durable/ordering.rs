@@ -104,7 +104,7 @@ impl Job {
     pub(super) async fn open_call(&self, name: &str) -> Result<(OpenCall<'_>, Option<Delivery>)> {
         loop {
             // Without an event loop, a handler makes its next call only when it has taken the last outcome.
-            if !self.runner.crew.durable.rounds.borrow().has_event_loop {
+            if !self.runner.supervisor.durable.rounds.borrow().has_event_loop {
                 self.run.journal().replay.acknowledge(None);
             }
             self.note_time();

@@ -58,7 +58,7 @@ impl Job {
             }
             let bytes = HANDLER_BYTES + run.body.len() + run.journal().bytes();
             let _memory = runner
-                .crew
+                .supervisor
                 .durable
                 .waiting_handlers
                 .acquire_many(bytes.min(WAITING_HANDLERS_BYTES) as u32)
@@ -86,7 +86,7 @@ impl Job {
                 return;
             }
             // Only the first in line is woken when a permit is free.
-            let _first = self.runner.crew.durable.line_for_permits.lock().await;
+            let _first = self.runner.supervisor.durable.line_for_permits.lock().await;
             while !capacity.try_reclaim() {
                 self.runner.runtime.until(Condition::MayStart).await;
             }

@@ -1,4 +1,4 @@
-//! Reads the context from which `model/pool/why.rs` says why a task waits.
+//! Reads the context from which `pool-model/src/pool/inspect/why.rs` says why a task waits.
 
 use ponos_handler::first_line;
 use ponos_macros::boxed;

@@ -14,6 +14,7 @@ use crate::pool::worker::run::Run;
 use crate::pool::worker::runner::Runner;
 
 impl ResidentHooks for Run {
+    type Runner = Runner;
     type Inbox = Mail;
 
     async fn load_inbox(&self, runner: &Runner) -> Result<()> {

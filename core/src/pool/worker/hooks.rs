@@ -11,7 +11,6 @@ use ponos_pool_model::pool::command::Command;
 use ponos_pool_model::pool::task::Outcome;
 
 use super::done::Done;
-use super::runner::Runner;
 
 /// What has happened to a run from outside.
 #[derive(Clone, Copy)]
@@ -37,14 +36,15 @@ pub(crate) struct Conclusion {
 
 /// The first six are called in this order.
 pub(crate) trait DurableHooks {
+    type Runner;
     type RunState: Default;
     type WorkerState: Default;
 
     /// Reads what earlier runs have stored.
-    async fn load_journal(&self, runner: &Runner) -> Result<()>;
+    async fn load_journal(&self, runner: &Self::Runner) -> Result<()>;
 
     /// After an error the handler is not called.
-    async fn before_handler(self: &Arc<Self>, runner: &Arc<Runner>) -> Result<()>;
+    async fn before_handler(self: &Arc<Self>, runner: &Arc<Self::Runner>) -> Result<()>;
 
     /// Wraps a handler in Rust.
     fn observe<T>(&self, handler: impl Future<Output = T>) -> impl Future<Output = T>;
@@ -52,15 +52,15 @@ pub(crate) trait DurableHooks {
     /// Waits for what the handler has begun. Returns the outcome if the run is suspended.
     async fn after_handler(
         self: &Arc<Self>,
-        runner: &Arc<Runner>,
+        runner: &Arc<Self::Runner>,
         ended: &Result<Done, String>,
     ) -> Option<Outcome>;
 
     /// The outcome of a handler that has returned or failed.
-    async fn outcome_of_handler(&self, runner: &Runner, ended: Result<Done, String>) -> Outcome;
+    async fn outcome_of_handler(&self, runner: &Self::Runner, ended: Result<Done, String>) -> Outcome;
 
     /// Stores what the next run needs. It is also called for a run that was interrupted.
-    async fn conclude(&self, runner: &Runner, ended: Result<Outcome, Interrupt>) -> Conclusion;
+    async fn conclude(&self, runner: &Self::Runner, ended: Result<Outcome, Interrupt>) -> Conclusion;
 
     fn tell_function(&self, change: Change);
 
@@ -76,16 +76,17 @@ pub(crate) trait DurableHooks {
 
 /// These are called only for residents.
 pub(crate) trait ResidentHooks {
+    type Runner;
     type Inbox: Default;
 
     /// Reads its state and its first messages.
-    async fn load_inbox(&self, runner: &Runner) -> Result<()>;
+    async fn load_inbox(&self, runner: &Self::Runner) -> Result<()>;
 
     /// Runs beside the handler.
-    async fn follow_inbox(&self, runner: &Runner) -> Infallible;
+    async fn follow_inbox(&self, runner: &Self::Runner) -> Infallible;
 
     /// What it means that the handler has returned with `done`.
-    fn outcome_of_return(&self, runner: &Runner, done: Outcome) -> Outcome;
+    fn outcome_of_return(&self, runner: &Self::Runner, done: Outcome) -> Outcome;
 
     /// The outcome of a handler that is stopped at the end of its grace.
     fn outcome_after_grace(&self) -> Outcome;

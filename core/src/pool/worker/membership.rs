@@ -68,14 +68,16 @@ impl Runner {
         let shared = &self.pool.shared;
         self.handlers.declare_on_dead(shared).await?;
         if let Some(bytes) = self.options.keep_record_bytes {
-            shared.apply(Command::LimitArchive(bytes.min(NEVER).div_ceil(self.crew.size() as u64))).await?;
+            shared
+                .apply(Command::LimitArchive(bytes.min(NEVER).div_ceil(self.supervisor.size() as u64)))
+                .await?;
         }
         self.state.lock().has_declared = true;
         Ok(())
     }
 
     async fn new_id(&self, member: &Member) -> Result<WorkerId> {
-        if let Some(sharing) = &self.crew.sharing {
+        if let Some(sharing) = &self.supervisor.sharing {
             return Ok(sharing.next_id(self.state.lock().session.me));
         }
         let shared = &self.pool.shared;
@@ -103,7 +105,7 @@ impl Runner {
             }
             tracing::warn!(
                 pool = self.pool.name(),
-                part = self.crew.sharing.as_ref().map(|_| self.index),
+                part = self.supervisor.sharing.as_ref().map(|_| self.index),
                 running = self.running(),
                 "the worker cannot renew its lease: it stops its handlers, and starts no tasks until the store takes writes"
             );

@@ -30,7 +30,7 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 
 use self::runner::Runner;
-use self::runner::crew::Crew;
+use self::runner::supervisor::Supervisor;
 use super::Pool;
 use super::options::WorkOptions;
 
@@ -83,7 +83,7 @@ impl Pool {
             }
             options.check()?;
             handlers.check()?;
-            Crew::begin(self, handlers, options, host).await
+            Supervisor::begin(self, handlers, options, host).await
         };
         begun.await.map_err(|error: Error| error.at("pool.work", self.name()))
     }
@@ -93,14 +93,14 @@ impl Pool {
 /// other workers get its tasks after the lease.
 #[must_use = "dropped, it ends at once"]
 pub struct Worker {
-    pub(super) crew: Arc<Crew>,
+    pub(super) supervisor: Arc<Supervisor>,
     /// One for each part of the pool.
     pub(super) runners: Vec<Arc<Runner>>,
 }
 
 impl std::fmt::Debug for Worker {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "Worker({:?})", self.crew.pool.name())
+        write!(out, "Worker({:?})", self.supervisor.pool.name())
     }
 }
 
@@ -115,7 +115,7 @@ impl Worker {
 
     /// Waits until it has ended: it was closed, or its pool or client was.
     pub async fn ended(&self) {
-        self.crew.ended().await;
+        self.supervisor.ended().await;
     }
 
     /// How many of its handlers have not returned, including those that run on after their time limit.
@@ -127,6 +127,6 @@ impl Worker {
 
 impl Drop for Worker {
     fn drop(&mut self) {
-        self.crew.tasks.stop();
+        self.supervisor.tasks.stop();
     }
 }

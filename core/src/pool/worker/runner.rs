@@ -3,8 +3,8 @@
 //! Two loops share the state: [`scheduler`](super::scheduler) claims and ends tasks, [`membership`](super::membership) keeps the
 //! lease. Each claimed task has a [`Run`]. What a worker holds of waiting tasks is bounded.
 
-pub(super) mod crew;
 mod sharing;
+pub(super) mod supervisor;
 mod weighing;
 
 use std::collections::BTreeMap;
@@ -28,8 +28,8 @@ use ponos_pool_model::pool::{NEVER, TaskId};
 use smol_str::SmolStr;
 use tokio::sync::{Notify, watch};
 
-use self::crew::{Crew, UNFETCHED};
 use self::sharing::Share;
+use self::supervisor::{Supervisor, UNFETCHED};
 use super::Handlers;
 use super::run::{Run, SharedRun};
 use super::session::Session;
@@ -43,7 +43,7 @@ const STANDBY: Duration = Duration::from_millis(25);
 
 /// A worker in its pool, or in one part of that.
 pub(crate) struct Runner {
-    pub(crate) crew: Arc<Crew>,
+    pub(crate) supervisor: Arc<Supervisor>,
     /// The number of its part.
     pub(crate) index: usize,
     pub(crate) pool: Pool,
@@ -138,7 +138,7 @@ impl Drop for Ending {
             let worker = self.0.state.lock().session.me;
             self.0.link.withdraw(worker);
         }
-        self.0.crew.note_end_of_runner();
+        self.0.supervisor.note_end_of_runner();
         self.0.lease.change(|lease, _| lease.revoke());
         self.0.busy.rest(None);
         self.0.ended.send_replace(true);
@@ -147,7 +147,7 @@ impl Drop for Ending {
 
 impl Runner {
     pub(super) async fn new(
-        crew: &Arc<Crew>,
+        supervisor: &Arc<Supervisor>,
         index: usize,
         pool: Pool,
         handlers: Arc<Handlers>,
@@ -156,7 +156,7 @@ impl Runner {
         let shared = pool.shared.clone();
         let subscriber = Arc::new(Subscriber::default());
         let listener: Weak<dyn PoolListener> = Arc::<Subscriber>::downgrade(&subscriber);
-        let (link, lease) = if crew.sharing.is_some() {
+        let (link, lease) = if supervisor.sharing.is_some() {
             (
                 shared.engine.unchecked_pool(shared.id.clone(), listener).await?,
                 Lease::new(Some(shared.options.lease)),
@@ -164,22 +164,22 @@ impl Runner {
         } else {
             (
                 shared.read(|| shared.engine.pool(shared.id.clone(), listener.clone())).await?,
-                crew.runtime.lease.clone(),
+                supervisor.runtime.lease.clone(),
             )
         };
         let kinds = handlers.kinds.keys();
         let runner = Arc::new(Self {
-            crew: crew.clone(),
+            supervisor: supervisor.clone(),
             index,
             pool,
             lease,
             link,
             _subscriber: subscriber.clone(),
             meters: kinds.map(|kind| (kind.into(), shared.meters.kinds.get(kind))).collect(),
-            runtime: crew.runtime.clone(),
+            runtime: supervisor.runtime.clone(),
             handlers,
             options,
-            tasks: crew.tasks.clone(),
+            tasks: supervisor.tasks.clone(),
             state: Mutex::new(State { due: NEVER, ..State::default() }),
             wake: Notify::new(),
             has_pushes: Notify::new(),
@@ -202,7 +202,7 @@ impl Runner {
 
     pub(super) fn spawn(self: &Arc<Self>) {
         let ending = Ending(self.clone());
-        let leaves = self.crew.pool.shared.end.subscribe();
+        let leaves = self.supervisor.pool.shared.end.subscribe();
         self.tasks.spawn(async move { ending.0.live(leaves).await });
     }
 
@@ -211,7 +211,7 @@ impl Runner {
         tokio::select! {
             biased;
             never = self.keep_lease() => match never {},
-            never = self.runtime.follow_lease(&self.lease), if self.crew.sharing.is_some() => match never {},
+            never = self.runtime.follow_lease(&self.lease), if self.supervisor.sharing.is_some() => match never {},
             never = self.follow_pushes() => match never {},
             () = self.follow_quarantine() => {}
             () = self.work() => drop(self.last_duties.write().await),
@@ -280,7 +280,7 @@ impl Runner {
 
     /// To be called when it has got more capacity.
     pub(super) fn sync_unless_idle(&self) {
-        if self.crew.sharing.is_some() {
+        if self.supervisor.sharing.is_some() {
             return self.pass_capacity_on();
         }
         let is_listed_idle = self.state.lock().is_listed_idle;

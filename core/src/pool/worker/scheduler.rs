@@ -173,7 +173,7 @@ impl Runner {
 
     /// A part that a grant blocks has timers all the time. So only its timekeeper syncs for them, and other workers first look.
     fn follow_timer(self: &Arc<Self>, state: &mut State) {
-        if self.crew.sharing.is_none() || state.session.last.keeps_time {
+        if self.supervisor.sharing.is_none() || state.session.last.keeps_time {
             state.must_sync = true;
         } else {
             state.due = NEVER;
@@ -326,7 +326,7 @@ impl Runner {
                 state.is_listed_idle = synced.claimed.len() < capacity as usize;
                 let starts = synced.claimed.len();
                 // If the reply was slow or lost, other parts may have got its capacity.
-                if self.crew.sharing.is_some() {
+                if self.supervisor.sharing.is_some() {
                     self.refuse_beyond_capacity(state, &mut synced.claimed);
                 }
                 self.accept(state, number, synced);

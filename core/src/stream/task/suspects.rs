@@ -1,4 +1,4 @@
-//! Which of the events that were in crashes a consumer takes: see `model/suspect.rs`.
+//! Which of the events that were in crashes a consumer takes: see `model/src/handler/suspect.rs`.
 
 use ponos_model::handler::suspect::{SUSPECTS, Suspicion};
 use ponos_model::stream::crashes::Crashes;

@@ -31,7 +31,7 @@ const CRATES: [&str; 20] = [
 ];
 
 /// A module of a crate, by the names of its path.
-type Module = Vec<String>;
+pub(crate) type Module = Vec<String>;
 /// Which modules of one folder use which others, each with a file that does.
 pub(crate) type Uses = BTreeMap<String, BTreeMap<String, String>>;
 
@@ -50,8 +50,11 @@ fn modules_side_by_side_have_no_circle() {
     );
 }
 
-/// The circles in the crate whose source this folder has.
-fn circles<'a>(folder: &str, files: impl IntoIterator<Item = &'a Source>) -> Vec<String> {
+/// For each folder of the crate whose source is in `folder`: which of its modules use which others.
+pub(crate) fn uses_by_folder<'a>(
+    folder: &str,
+    files: impl IntoIterator<Item = &'a Source>,
+) -> BTreeMap<Module, Uses> {
     let module = |source: &'a Source| Some((module(source.path.strip_prefix(folder)?), source));
     let files: BTreeMap<Module, &Source> = files.into_iter().filter_map(module).collect();
     let mut folders = BTreeMap::<Module, Uses>::new();
@@ -64,11 +67,16 @@ fn circles<'a>(folder: &str, files: impl IntoIterator<Item = &'a Source>) -> Vec
             }
         }
     }
+    folders
+}
+
+/// The circles in the crate whose source this folder has.
+fn circles<'a>(folder: &str, files: impl IntoIterator<Item = &'a Source>) -> Vec<String> {
     let circle = |(module, uses): (&Module, &Uses)| {
         let first = uses.keys().find_map(|start| circle(uses, start))?;
         Some(format!("{folder}{}: {first}", module.join("/")))
     };
-    folders.iter().filter_map(circle).collect()
+    uses_by_folder(folder, files).iter().filter_map(circle).collect()
 }
 
 /// The shortest way from a module back to itself.

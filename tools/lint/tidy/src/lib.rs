@@ -6,6 +6,7 @@
 
 mod api;
 mod cycles;
+mod folders;
 mod imports;
 mod layers;
 mod scrub;

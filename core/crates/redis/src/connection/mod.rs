@@ -10,7 +10,6 @@ mod clock;
 mod cluster_view;
 mod connector;
 mod durability;
-pub(super) mod fence;
 pub(super) mod link;
 pub(super) mod login;
 pub(super) mod node;

@@ -19,12 +19,12 @@ use tokio::sync::{Notify, watch};
 
 use super::clock::EngineClock;
 use super::connector::Connector;
-use super::fence::Fences;
 use super::login::Login;
 use super::node::{Node, Role, State};
 use super::session::Session;
 use crate::answers;
 use crate::backpressure::Backpressure;
+use crate::fence::Fences;
 use crate::findings::WriteStop;
 
 /// How the primaries are found.

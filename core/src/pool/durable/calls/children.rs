@@ -176,7 +176,7 @@ impl Job {
     fn check_child(&self, name: &str, NewTasks { options, .. }: &NewTasks) -> Result<()> {
         let spec = &self.run.task.spec;
         if let Some(Err(error)) =
-            self.runner.crew.pool.parts().map(|parted| parted.check_child(spec, options))
+            self.runner.supervisor.pool.parts().map(|parted| parted.check_child(spec, options))
         {
             return Err(self.lasting(ErrorKind::Invalid, name, &format!("is refused: {}", error.message())));
         }
@@ -256,7 +256,7 @@ impl Job {
         payload: Bytes,
         options: TaskOptions,
     ) -> Result<Task> {
-        let pool = self.runner.crew.pool.for_tenant(self.tenant());
+        let pool = self.runner.supervisor.pool.for_tenant(self.tenant());
         self.note_activity();
         self.check_run()?;
         let new = pool.prepare(kind, vec![payload.clone()], options)?;

@@ -47,7 +47,7 @@ local function idle_session(served, session, version)
   if idle ~= '' then return pack('<Session>', last, draining, suspects, #group, group, 0, ''), idle end
 end
 
--- See `wake_for` in workers.lua. `notified` keeps a worker from getting a notice twice.
+-- See `wake_for` in membership.lua. `notified` keeps a worker from getting a notice twice.
 local function wake(class, notified)
   local queue_prefix, _, kind, version = read('<Layout.CLASS>', class)
   local prefix, found, from = pack('<Layout.IDLE_PREFIX>', '<Key.IDLE>', #queue_prefix - 1, sub(queue_prefix, <Offset.BEHIND_TAG>)), 0, nil

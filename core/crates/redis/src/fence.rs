@@ -28,7 +28,7 @@ pub(crate) struct Fence {
 }
 
 /// The epoch of a client, and the objects to which it has sent calls that are in doubt.
-pub(super) struct Fences {
+pub(crate) struct Fences {
     client: String,
     epoch: AtomicU64,
     /// By the key of the fence: when the last such call ended.
@@ -36,13 +36,13 @@ pub(super) struct Fences {
 }
 
 impl Fences {
-    pub(super) fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let client = format!("{:016x}", time::random_u64());
         Self { client, epoch: AtomicU64::new(0), in_doubt: Mutex::default() }
     }
 
     /// The fence for a write with these keys, if the first is the head of an object.
-    pub(super) fn for_write(&self, keys: &[Vec<u8>]) -> Option<Fence> {
+    pub(crate) fn for_write(&self, keys: &[Vec<u8>]) -> Option<Fence> {
         let key = names::fence(keys.first()?, &self.client)?;
         let epoch = self.epoch.load(Ordering::Acquire);
         let must_rise = epoch > 0 && self.in_doubt.lock().get(&key).is_some_and(is_recent);
@@ -50,7 +50,7 @@ impl Fences {
     }
 
     /// Notes that a write may still arrive. Call it before anybody can repeat that write.
-    pub(super) fn note_doubt(&self, fence: Fence) {
+    pub(crate) fn note_doubt(&self, fence: Fence) {
         let mut in_doubt = self.in_doubt.lock();
         let epoch_before = self.epoch.fetch_max(fence.epoch + 1, Ordering::Release);
         // Once for all calls of a lost connection.

@@ -23,7 +23,7 @@ use crate::pool::{Pool, WorkOptions};
 /// How long a task may wait for a language that is busy, before it goes back to the queue for another worker.
 pub(super) const UNFETCHED: Duration = Duration::from_millis(100);
 
-pub(crate) struct Crew {
+pub(crate) struct Supervisor {
     /// The whole pool.
     pub(crate) pool: Pool,
     pub(crate) runtime: Arc<Runtime<SharedRun>>,
@@ -36,7 +36,7 @@ pub(crate) struct Crew {
     ended: watch::Sender<bool>,
 }
 
-impl Crew {
+impl Supervisor {
     /// Joins the pool and begins to work.
     #[boxed]
     pub(in crate::pool::worker) async fn begin(
@@ -50,7 +50,7 @@ impl Crew {
             .parts()
             .map(|_| Sharing::new(members.len(), options.concurrency, pool.shared.link.tasks_per_sync()));
         let lease = Lease::new(sharing.is_none().then_some(pool.shared.options.lease));
-        let crew = Arc::new(Self {
+        let supervisor = Arc::new(Self {
             pool: pool.clone(),
             runtime: Runtime::new(host, options.concurrency, lease),
             tasks: Arc::new(Tasks::new().ok_or_else(|| pool.shared.closed())?),
@@ -61,12 +61,14 @@ impl Crew {
             ended: watch::Sender::new(false),
         });
         let handlers = Arc::new(handlers);
-        let mut worker = Worker { crew: crew.clone(), runners: Vec::new() };
+        let mut worker = Worker { supervisor: supervisor.clone(), runners: Vec::new() };
         for (index, part) in members.into_iter().enumerate() {
-            worker.runners.push(Runner::new(&crew, index, part, handlers.clone(), options.clone()).await?);
+            worker
+                .runners
+                .push(Runner::new(&supervisor, index, part, handlers.clone(), options.clone()).await?);
         }
-        crew.runners.get_or_init(|| worker.runners.iter().map(Arc::downgrade).collect());
-        crew.tasks.spawn(crew.clone().drive());
+        supervisor.runners.get_or_init(|| worker.runners.iter().map(Arc::downgrade).collect());
+        supervisor.tasks.spawn(supervisor.clone().drive());
         // Each begins to work when it has joined, or its lease could end while another waits for a shard that is down.
         let joins = join_all(worker.runners.iter().map(Runner::begin)).await;
         let has_joined = joins.iter().any(Result::is_ok);
