@@ -43,8 +43,8 @@ if type(meta) ~= 'string' or #meta < 16 then
 end
 local generation, revision = struct.unpack('>I8I8', meta)
 if ARGV[5] and tonumber(ARGV[5]) ~= generation then return { '', generation, revision, 0 } end
---@map/end_life.lua:3
-local function end_life(id, tombstone_ms)
+--@map/end_incarnation.lua:3
+local function end_incarnation(id, tombstone_ms)
   local generation, revision = struct.unpack('>I8I8', meta)
   local empty = redis.call('HLEN', hash) == 1 + redis.call('HEXISTS', hash, '\255\0\0\0\0run')
   redis.call('UNLINK', hash)
@@ -61,7 +61,7 @@ for index = 1, #about, 2 do
     redis.call('PEXPIRE', log, 3600000)
   end
 end
---@map/end_life.lua:9
+--@map/end_incarnation.lua:9
   redis.call('PEXPIRE', log, tombstone_ms)
   if empty then return nil end
   local record = struct.pack('>I4c16BI2', 20, id, 1, 1) .. 'C'
@@ -70,6 +70,6 @@ end
   return message
 end
 --@map/destroy.lua:18
-local message = end_life(ARGV[4], 3600000)
+local message = end_incarnation(ARGV[4], 3600000)
 if not message then return { '', generation, revision, 0 } end
 return { message, generation, revision + 1, revision + 1 }

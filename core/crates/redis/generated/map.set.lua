@@ -71,8 +71,8 @@ end
   if meta then refusal, policy_at = check_head(meta, 40, ARGV[2]) end
   if refusal then return redis.error_reply(refusal) end
   local last_write = meta and struct.unpack('>I8', meta, 9) or 0
---@map/end_life.lua:3
-local function end_life(id, tombstone_ms)
+--@map/end_incarnation.lua:3
+local function end_incarnation(id, tombstone_ms)
   local generation, revision = struct.unpack('>I8I8', meta)
   local empty = redis.call('HLEN', hash) == 1 + redis.call('HEXISTS', hash, '\255\0\0\0\0run')
   redis.call('UNLINK', hash)
@@ -89,7 +89,7 @@ for index = 1, #about, 2 do
     redis.call('PEXPIRE', log, 3600000)
   end
 end
---@map/end_life.lua:9
+--@map/end_incarnation.lua:9
   redis.call('PEXPIRE', log, tombstone_ms)
   if empty then return nil end
   local record = struct.pack('>I4c16BI2', 20, id, 1, 1) .. 'C'
@@ -99,7 +99,7 @@ end
 end
 --@map/find.lua:29
   local function expire(tombstone_ms)
-    end_life(last, tombstone_ms)
+    end_incarnation(last, tombstone_ms)
     run = false
   end
 --@policy.lua:7
@@ -219,9 +219,9 @@ local count = revision - first + 1
 records[1] = struct.pack('>I8I8I8I4', generation, now, first, count)
 local message = table.concat(records)
 mean = mean == 0 and #message or math.ceil(mean * 0.95 + #message * 0.05)
-local life = generation
+local incarnation = generation
 --@overlap.lua:4
-local overlaps = count > 1 and redis.pcall('XRANGE', log, string.format('%d-%d', life, first), '+', 'COUNT', 1)[1]
+local overlaps = count > 1 and redis.pcall('XRANGE', log, string.format('%d-%d', incarnation, first), '+', 'COUNT', 1)[1]
 --@map/log.lua:10
 if overlaps then redis.call('UNLINK', log) end
 --@map/append.lua:2

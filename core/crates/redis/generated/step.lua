@@ -35,7 +35,7 @@ end
 local kinds = {}
 
 function kinds.ack(KEYS, ARGV)
---@stream/group_life.lua:3
+--@stream/group/generation.lua:3
 local info, group, leases = KEYS[1], KEYS[2], KEYS[3]
 local meta = redis.call('HGET', info, '')
 if meta and (#meta <= 88 or string.find(meta, '\255', 89, true)) then
@@ -68,17 +68,17 @@ local is_outdated = #head > 64 and #head <= 128 and string.byte(head) == 0 and s
   if is_outdated then return 'PONOSOUTDATED' end
   return check_head(head, 88, wanted)
 end
---@stream/group_life.lua:7
+--@stream/group/generation.lua:7
   local refusal = check_stream(meta)
   if refusal then return redis.error_reply(refusal) end
 end
 
 if not meta or struct.unpack('>I8', meta, 65) ~= tonumber(ARGV[3]) then return { -1 } end
 if redis.call('HGET', group, 'g') ~= ARGV[3] then return { -1 } end
---@stream/ack.lua:7
+--@stream/group/ack.lua:7
 local member = redis.call('HGET', group, ARGV[1])
 if not member then return 0 end
-local high, low, lanes, at = struct.unpack('>I4I4I2', member)
+local high, low, partitions, at = struct.unpack('>I4I4I2', member)
 local known_high, known_low = struct.unpack('>I4I4', ARGV[5])
 local ahead = (high - known_high) % 2 ^ 32 * 2 ^ 32 + low - known_low
 if ahead < 0 or ahead >= 2 ^ 24 then return 0 end
@@ -87,8 +87,8 @@ local RUN = 28
 local seq = tonumber(ARGV[6])
 local settled = tonumber(ARGV[4])
 local rest
-for _ = 1, lanes do
-  local lane, count, from = struct.unpack('>I2I4', member, at)
+for _ = 1, partitions do
+  local partition, count, from = struct.unpack('>I2I4', member, at)
   local after = from + count * RUN
   local oldest = count > 0 and struct.unpack('>I8', member, from)
   for run = from, after - 1, RUN do
@@ -101,8 +101,8 @@ for _ = 1, lanes do
       if seq < last then runs = runs .. struct.pack('>I8I8', seq + 1, last) .. held end
       runs = runs .. string.sub(member, run + RUN, after - 1)
       oldest = #runs > 0 and struct.unpack('>I8', runs)
-      local list = oldest and struct.pack('>I2I4', lane, #runs / RUN) .. runs or ''
-      local before = struct.pack('>I2', oldest and lanes or lanes - 1) .. string.sub(member, 11, at - 1)
+      local list = oldest and struct.pack('>I2I4', partition, #runs / RUN) .. runs or ''
+      local before = struct.pack('>I2', oldest and partitions or partitions - 1) .. string.sub(member, 11, at - 1)
       rest = before .. list .. string.sub(member, after)
     end
   end
@@ -137,7 +137,7 @@ local here = tonumber(server_run)
 local META = '>I8I8I8I8I8I8I8I8I8I8I8'
 local meta = redis.pcall('HGET', info, '')
 if type(meta) == 'table' then return meta end
-local generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, latest =
+local generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, latest =
   0, 0, 0, 1, 0, 0, 0, 0, 0, here, 0
 
 local renewed = false
@@ -255,7 +255,7 @@ if policy.when_behind > 0 then slack = policy.when_behind - 1 end
   if has_only_limits then policy = nil end
 end
 if meta then
-  generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, latest =
+  generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, latest =
     struct.unpack(META, meta)
 
   if latest - now < 60000 then now = math.max(now, latest) end
@@ -270,7 +270,7 @@ end
 local before_all = last
 
 local function write_meta()
-  local packed = struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, now)
+  local packed = struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, now)
   if renewed then
     local begins = struct.pack('>I8I8', generation, before_all + 1)
     local generations = (redis.call('HGET', info, '\1') or '') .. begins
@@ -279,11 +279,11 @@ local function write_meta()
   redis.call('HSET', info, '', packed .. head_end)
 end
 
-local function id_of(number) return string.format('%d-%d', life, number) end
+local function id_of(number) return string.format('%d-%d', incarnation, number) end
 
 
 local function catch_up()
-  if life == 0 then return end
+  if incarnation == 0 then return end
   while true do
     local entry = redis.call('XRANGE', log, '(' .. id_of(last), '+', 'COUNT', 1)[1]
     if not entry then break end
@@ -349,7 +349,7 @@ end
 local function create()
   if meta then return end
   generation, window, renewed = new_generation(), now, true
-  life = generation
+  incarnation = generation
 
 
   redis.call('UNLINK', info, KEYS[4], KEYS[5], marks, KEYS[7])
@@ -632,8 +632,8 @@ end
   if meta then refusal, policy_at = check_head(meta, 40, ARGV[2]) end
   if refusal then return redis.error_reply(refusal) end
   local last_write = meta and struct.unpack('>I8', meta, 9) or 0
---@map/end_life.lua:3
-local function end_life(id, tombstone_ms)
+--@map/end_incarnation.lua:3
+local function end_incarnation(id, tombstone_ms)
   local generation, revision = struct.unpack('>I8I8', meta)
   local empty = redis.call('HLEN', hash) == 1 + redis.call('HEXISTS', hash, '\255\0\0\0\0run')
   redis.call('UNLINK', hash)
@@ -650,7 +650,7 @@ for index = 1, #about, 2 do
     redis.call('PEXPIRE', log, 3600000)
   end
 end
---@map/end_life.lua:9
+--@map/end_incarnation.lua:9
   redis.call('PEXPIRE', log, tombstone_ms)
   if empty then return nil end
   local record = struct.pack('>I4c16BI2', 20, id, 1, 1) .. 'C'
@@ -660,7 +660,7 @@ end
 end
 --@map/find.lua:29
   local function expire(tombstone_ms)
-    end_life(last, tombstone_ms)
+    end_incarnation(last, tombstone_ms)
     run = false
   end
 --@policy.lua:7
@@ -1329,9 +1329,9 @@ local count = revision - first + 1
 records[1] = struct.pack('>I8I8I8I4', generation, now, first, count)
 local message = table.concat(records)
 mean = mean == 0 and #message or math.ceil(mean * 0.95 + #message * 0.05)
-local life = generation
+local incarnation = generation
 --@overlap.lua:4
-local overlaps = count > 1 and redis.pcall('XRANGE', log, string.format('%d-%d', life, first), '+', 'COUNT', 1)[1]
+local overlaps = count > 1 and redis.pcall('XRANGE', log, string.format('%d-%d', incarnation, first), '+', 'COUNT', 1)[1]
 --@map/log.lua:10
 if overlaps then redis.call('UNLINK', log) end
 --@map/append.lua:2
@@ -1472,8 +1472,8 @@ end
 --@pool/fast/add.lua:4
 local function read_adds()
   local ids, bodies, specs, seen, count = {}, {}, {}, {}, 0
-  for place = 3, #ARGV do
-    local command = ARGV[place]
+  for location = 3, #ARGV do
+    local command = ARGV[location]
     local kind, parent, _, spec, due, deadline, on_taken, _, _, _, after, tasks, at = read('>BI2I8I4c0I8I8BI8I8I4c0I4I4', command)
     if kind ~= 2 or due > now or parent + deadline + on_taken + after > 0 or count + tasks > 1000 then return end
     for _ = 1, tasks do
@@ -1560,9 +1560,9 @@ end
 function plan()
   if not load_header(unpack(call('HMGET', RECORDS, 'H', 'X', '#', '='))) then return end
   local replies, seen = {}, {}
-  for place = 3, #ARGV do
-    if byte(ARGV[place]) ~= kind then return end
-    local id, claim, part, text = read('>I2c0I8I4c0I4c0', ARGV[place], 2)
+  for location = 3, #ARGV do
+    if byte(ARGV[location]) ~= kind then return end
+    local id, claim, part, text = read('>I2c0I8I4c0I4c0', ARGV[location], 2)
     if part ~= 'l' or seen[id] then return end
     local head = call('HGET', RECORDS, 'j' .. id)
     local state, _, order, _, fence, worker, _, _, _, _, behind = read('>BI8I8I8I8c8I8I4I4I4', head)
@@ -1578,7 +1578,7 @@ function plan()
     set('j' .. id, start .. with_parts(rest, '\001'))
     set(key, log .. line)
     insert(key)
-    replies[place - 2], seen[id] = '\000', true
+    replies[location - 2], seen[id] = '\000', true
   end
   return replies
 end
@@ -1695,7 +1695,7 @@ local function served_queues(worker, group)
 end
 
 
-local function next_queue(queues, room)
+local function next_queue(queues, capacity)
   local first
   for at = 1, #queues do
     local queue = queues[at]
@@ -1706,7 +1706,7 @@ local function next_queue(queues, room)
     local queue = queues[at]
     if queue.size > 0 and queue.tenant == first.tenant then
 
-      queue.page = queue.page or stored_range(queue.key, queue.size == 1 and '1' or min(room, 24 + 1))
+      queue.page = queue.page or stored_range(queue.key, queue.size == 1 and '1' or min(capacity, 24 + 1))
       local rank = read('>I8', queue.page[queue.taken + 1], #queue.key + 1)
       if not best or rank < lowest then best, lowest = queue, rank end
     end
@@ -1715,9 +1715,9 @@ local function next_queue(queues, room)
 end
 
 
-local function choose_tasks(queues, room)
+local function choose_tasks(queues, capacity)
   local ids, fences, count = {}, {}, 0
-  local queue = room > 0 and next_queue(queues, room)
+  local queue = capacity > 0 and next_queue(queues, capacity)
   while queue and count < 24 do
     count, queue.taken, queue.size = count + 1, queue.taken + 1, queue.size - 1
     local entry = queue.page[queue.taken]
@@ -1726,7 +1726,7 @@ local function choose_tasks(queues, room)
       local each = queues[at]
       if each.size > 0 and each.tenant == queue.tenant then each.turn = stamp() end
     end
-    queue = count < room and next_queue(queues, room)
+    queue = count < capacity and next_queue(queues, capacity)
   end
   for at = 1, #queues do
     local each = queues[at]
@@ -1854,8 +1854,8 @@ end
 
 
 local function wake(class, notified)
-  local lane, _, kind, version = read('>I2c0BI2c0I4', class)
-  local prefix, found, from = pack('>c1I2c0', 'i', #lane - 1, sub(lane, 2)), 0, nil
+  local queue_prefix, _, kind, version = read('>I2c0BI2c0I4', class)
+  local prefix, found, from = pack('>c1I2c0', 'i', #queue_prefix - 1, sub(queue_prefix, 2)), 0, nil
   repeat
     local entries = stored_range(prefix, '2', from)
     if not entries[1] then return end
@@ -1905,7 +1905,7 @@ end
 --@pool/modules.lua:17
 end
 
-local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_news=\11 add_tasks=\1 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 crash=\2 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_run=\2 enter_with_all_retries=\2 flush_counts=\3 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_stopped=\17 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_empty_queue=\25 note_overdraft=\25 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
+local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_tasks=\1 add_update=\11 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 crash=\2 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_run=\2 enter_with_all_retries=\2 flush_counts=\3 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_stopped=\17 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_empty_queue=\25 note_overdraft=\25 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
 
 
 local touched, freed, routes = {}, {}, {}
@@ -2001,13 +2001,13 @@ local function edit(entry, is_added, prefix)
 end
 
 
-local function place(page, entry, offset)
+local function location(page, entry, offset)
   local number = read('>I8', entry, offset)
   for at = #page, page.at - 1, -1 do
     local other = at >= page.at and read('>I8', page[at], offset)
     if other == number then return page[at] == entry end
     if not other or other < number then
-      if at < #page or page.is_whole then table.insert(page, at + 1, entry) end
+      if at < #page or page.is_complete then table.insert(page, at + 1, entry) end
       return true
     end
   end
@@ -2017,9 +2017,9 @@ end
 local function insert(entry, prefix, is_last)
   local page, known = edit(entry, true, prefix)
   if not page then return end
-  if page.is_whole and (is_last or page.at > #page) then
+  if page.is_complete and (is_last or page.at > #page) then
     page[#page + 1] = entry
-  elseif not is_last and (#page - page.at > 32 or not place(page, entry, #prefix + 1)) then
+  elseif not is_last and (#page - page.at > 32 or not location(page, entry, #prefix + 1)) then
     known[prefix] = nil
   end
 end
@@ -2048,13 +2048,13 @@ end
 local function first(prefix, tasks)
   local letter = byte(prefix)
   local page = pages[letter] and pages[letter][prefix]
-  if not page or (page.at > #page and not page.is_whole) then
+  if not page or (page.at > #page and not page.is_complete) then
 
     local limit, prefixes = tasks or page and min(4 * #page + 4, 24) or 2, edited[letter]
     if prefixes and (prefixes[prefix] or prefixes[ANY]) then flush_index(letter) end
 
     page = stored_range(prefix, limit == 2 and '2' or limit)
-    page.at, page.is_whole = 1, #page < limit
+    page.at, page.is_complete = 1, #page < limit
     pages[letter] = pages[letter] or {}
     pages[letter][prefix] = page
     if tasks and #page > 1 then
@@ -2159,10 +2159,10 @@ local classes, queues = {}, {}
 local function class_by(key)
   local class = classes[key]
   if class then return class end
-  local lane, mode, kind, version = read('>I2c0BI2c0I4', key)
-  local owner, is_routed = sub(lane, 2), byte(lane) == 119
+  local queue_prefix, mode, kind, version = read('>I2c0BI2c0I4', key)
+  local owner, is_routed = sub(queue_prefix, 2), byte(queue_prefix) == 119
   class = {
-    key = key, turns = 't' .. key, lane = lane, mode = mode, kind = kind, version = version, queues = {},
+    key = key, turns = 't' .. key, queue_prefix = queue_prefix, mode = mode, kind = kind, version = version, queues = {},
     worker = is_routed and owner, group = not is_routed and owner,
   }
   if mode == 255 then
@@ -2255,9 +2255,9 @@ end
 
 local function queue_of(task)
   local spec = task.spec
-  local lane = (spec.routing >= 2 or task.worker ~= '\000\000\000\000\000\000\000\000') and 'w' .. task.worker
+  local queue_prefix = (spec.routing >= 2 or task.worker ~= '\000\000\000\000\000\000\000\000') and 'w' .. task.worker
     or 'g' .. task.group
-  return queue(class_by(pack('>I2c0BI2c0I4', #lane, lane, suspicion(task), #spec.kind, spec.kind, spec.version)), spec.tenant)
+  return queue(class_by(pack('>I2c0BI2c0I4', #queue_prefix, queue_prefix, suspicion(task), #spec.kind, spec.kind, spec.version)), spec.tenant)
 end
 
 local function line_of(spec) return 'l' .. name(spec.tenant) .. name(spec.key) end
@@ -2449,8 +2449,8 @@ local function owner(task)
     local lowest, highest, table = read('>I4I4c8', ranges, at)
     if lowest <= version and version <= highest then
       table = route_row('t' .. table)
-      local place = read('>I2', table, 3 + 8 * read('>I2', table) + 2 * spec.slot)
-      return (read('c8', table, 3 + 8 * place))
+      local location = read('>I2', table, 3 + 8 * read('>I2', table) + 2 * spec.slot)
+      return (read('c8', table, 3 + 8 * location))
     end
   end
 end
@@ -2573,7 +2573,7 @@ exports[78] = collect exports[79] = finish exports[80] = activate exports[81] = 
 --@pool/modules.lua:32
 end
 do local get = exports[3] local insert = exports[9] local remove = exports[10] local range = exports[11] local number = exports[19] local name = exports[20] local set_timer = exports[24] local include = exports[25] local account = exports[27] local upgrade = exports[29] local merged_key = exports[30] local parse_class = exports[32] local queue = exports[33] local reserved = exports[56] local listed_task = exports[61] local turn_of = exports[67] local touch = exports[69] local make_ready = exports[73] -- luacheck: ignore 211
---@pool/limits.lua:3
+--@pool/control/limits.lua:3
 local function blocked(each)
   if each.paused then return 2251799813685248 end
   local bounds = each.bounds
@@ -2662,7 +2662,7 @@ exports[97] = RECORDS exports[98] = ACCOUNTS exports[99] = LIMITS exports[100] =
 
 local lazy_modules = {
 function() local get = exports[3] local prefetch = exports[5] local insert = exports[9] local name = exports[20] local blob = exports[21] local account = exports[27] local spec_of = exports[34] local task_by = exports[38] local put_body = exports[49] local exists = exports[50] local watch_deadline = exports[51] local claimed = exports[62] local repeated = exports[63] local group_of = exports[68] local activate = exports[80] local read = exports[88] local sub = exports[89] local stamp = exports[104] local own_id_entry = exports[105] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
---@pool/add.lua:4
+--@pool/produce/add.lua:4
 function machine.read_names(bytes, at)
   local names, count = {}, nil
   count, at = read('>I4', bytes, at)
@@ -3088,7 +3088,7 @@ end
 --@pool/modules.lua:42
 end,
 function() local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local first = exports[12] local account = exports[27] local queue = exports[33] local turn_of = exports[67] local blocked = exports[82] local hold = exports[85] local byte = exports[90] local stamp = exports[104] local machine = exports[106] -- luacheck: ignore 211
---@pool/turns.lua:3
+--@pool/worker/turns.lua:3
 local function blocking(class)
   if account('p').paused then return 'p', 2251799813685248 end
   if class.mode == 255 then return end
@@ -3140,7 +3140,7 @@ end
 --@pool/modules.lua:43
 end,
 function() local call_with = exports[1] local get = exports[3] local put = exports[4] local prefetch = exports[5] local insert = exports[9] local remove = exports[10] local range = exports[11] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[19] local name = exports[20] local record = exports[23] local set_timer = exports[24] local include = exports[25] local extension = exports[28] local tasks = exports[35] local encode_task = exports[40] local notices = exports[57] local new_reply = exports[59] local report = exports[60] local listed_task = exports[61] local call = exports[86] local pack = exports[87] local read = exports[88] local sub = exports[89] local unpack = exports[91] local pcall = exports[92] local concat = exports[93] local max = exports[95] local floor = exports[96] local ROUTES = exports[100] local HEARTBEATS = exports[102] local now = exports[103] local stamp = exports[104] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
---@pool/workers.lua:3
+--@pool/worker/membership.lua:3
 local function session_of(worker)
   local last, draining, suspects, group, idle = record('>I8BBI2c0I4c0', get('w' .. worker))
   return last and { number = last, draining = draining, suspects = suspects, group = group, idle = idle }
@@ -3255,7 +3255,7 @@ commands[13] = function(command)
 end
 
 commands[14] = function(command)
-  local worker, seen, crashed, place = read('>c8I8BI4c0', command, 2)
+  local worker, seen, crashed, location = read('>c8I8BI4c0', command, 2)
   local beat = call('ZSCORE', HEARTBEATS, worker)
   if not beat then return '\000' end
   if seen ~= 2251799813685248 and seen ~= tonumber(beat) then return '\006' end
@@ -3267,7 +3267,7 @@ commands[14] = function(command)
   put('w' .. worker, false)
   delete_listed('M' .. worker)
   change_members(worker)
-  if crashed == 1 and place ~= '' then put('W' .. worker, place) end
+  if crashed == 1 and location ~= '' then put('W' .. worker, location) end
   if crashed == 1 then set_timer(now, 'W' .. worker .. '\001') else machine.reclaim(worker, false) end
   return '\000'
 end
@@ -3353,14 +3353,14 @@ commands[3] = function(command)
     if header.timekeeper == '\000\000\000\000\000\000\000\000' or header.due + 200 <= now then header.timekeeper = worker end
     if header.due <= now then machine.run_timers() end
   end
-  local room = { tasks = free, suspects = suspects, residents = residents == 1 }
-  if session.draining + recovers > 0 then room = { tasks = 0, suspects = 0 } end
+  local capacity = { tasks = free, suspects = suspects, residents = residents == 1 }
+  if session.draining + recovers > 0 then capacity = { tasks = 0, suspects = 0 } end
   if recovers == 1 then recover(worker, seen) end
-  machine.claim(worker, profile, session, room)
-  if room.tasks > 0 and not synced.more then
-    local load = floor((running + free - room.tasks) * 1000 / max(weight, 1))
+  machine.claim(worker, profile, session, capacity)
+  if capacity.tasks > 0 and not synced.more then
+    local load = floor((running + free - capacity.tasks) * 1000 / max(weight, 1))
     session.idle, session.suspects =
-      'i' .. name(session.group) .. pack('>I8I8', load, stamp()) .. worker, room.suspects
+      'i' .. name(session.group) .. pack('>I8I8', load, stamp()) .. worker, capacity.suspects
     insert(session.idle)
     save_session(worker, session)
   end
@@ -3372,11 +3372,11 @@ end
 --@pool/modules.lua:44
 end,
 function() local remove = exports[10] local range = exports[11] local first = exports[12] local name = exports[20] local include = exports[25] local account = exports[27] local extension = exports[28] local class_by = exports[31] local parse_class = exports[32] local queue = exports[33] local key_limit_of = exports[45] local reserved = exports[56] local report = exports[60] local listed_task = exports[61] local shrink_queue = exports[70] local set_state = exports[71] local route = exports[72] local make_ready = exports[73] local finish = exports[79] local blocked = exports[82] local wait_for_limit = exports[83] local release_freed = exports[84] local pack = exports[87] local min = exports[94] local now = exports[103] local stamp = exports[104] local machine = exports[106] -- luacheck: ignore 211
---@pool/claim.lua:3
+--@pool/worker/claim.lua:3
 local function single_classes(worker, group)
   local found = {}
-  for _, lane in ipairs({ 'w' .. worker, 'g' .. group }) do
-    local prefix = 't' .. name(lane)
+  for _, queue_prefix in ipairs({ 'w' .. worker, 'g' .. group }) do
+    local prefix = 't' .. name(queue_prefix)
     local entry = range(prefix, '1', extension.epoch > 0 and prefix .. '\001')[1]
     while entry do
       if #found == 4 and extension.epoch == 0 and extension.old_write + 10000 <= now then
@@ -3391,12 +3391,12 @@ local function single_classes(worker, group)
   return found
 end
 
-local function candidates_of(worker, profile, session, room, has_rivals)
+local function candidates_of(worker, profile, session, capacity, has_rivals)
   local candidates, is_own = { is_foreign = {} }, {}
   for _, class in ipairs(single_classes(worker, session.group)) do
     if machine.serves(worker, class) then report(candidates, class) end
   end
-  if extension.epoch > 0 and (room.tasks > 0 or machine.seat(worker)) then
+  if extension.epoch > 0 and (capacity.tasks > 0 or machine.seat(worker)) then
     local merged = machine.merged_classes(worker, session.group, profile)
     synced.more = synced.more or not merged
     for _, class in ipairs(merged or {}) do report(candidates, class) end
@@ -3416,12 +3416,12 @@ local function candidates_of(worker, profile, session, room, has_rivals)
 end
 
 
-local function next_tenant(candidates, room)
+local function next_tenant(candidates, capacity)
   local kept, has_own, lowest, chosen = 0, false, nil, nil
   for at = 1, #candidates do
     local class, turn, tenant = candidates[at], nil, nil
     local mode, is_foreign = class.mode == 255 and 0 or class.mode, candidates.is_foreign[class]
-    if is_foreign or (mode == 200 and room.residents) or (room.tasks > 0 and mode <= room.suspects) then
+    if is_foreign or (mode == 200 and capacity.residents) or (capacity.tasks > 0 and mode <= capacity.suspects) then
       turn, tenant = machine.front(class)
     end
     candidates[at] = nil
@@ -3436,7 +3436,7 @@ end
 
 
 local function best(candidates, tenant, ahead)
-  local place, lowest, task, source
+  local location, lowest, task, source
   for at = 1, #candidates do
     local class, rank, id = candidates[at], nil, nil
     if class.mode == 255 then
@@ -3444,9 +3444,9 @@ local function best(candidates, tenant, ahead)
     elseif queue(class, tenant).size > 0 then
       rank, id = first(queue(class, tenant).key, ahead)
     end
-    if rank and (not lowest or rank < lowest) then place, lowest, task, source = at, rank, id, class end
+    if rank and (not lowest or rank < lowest) then location, lowest, task, source = at, rank, id, class end
   end
-  return place, lowest, task, source
+  return location, lowest, task, source
 end
 
 local function drop_empty_turns(candidates, tenant)
@@ -3496,11 +3496,11 @@ local function use_turns(candidates, at, class, tenant)
   end
 end
 
-function machine.claim(worker, profile, session, room)
+function machine.claim(worker, profile, session, capacity)
   local limits = release_freed()
-  local candidates, bytes, last, streak = candidates_of(worker, profile, session, room, #limits > 0), 0, nil, 0
+  local candidates, bytes, last, streak = candidates_of(worker, profile, session, capacity, #limits > 0), 0, nil, 0
   while true do
-    local tenant = next_tenant(candidates, room)
+    local tenant = next_tenant(candidates, capacity)
     if not tenant then return end
     if #synced.claimed >= 24 or bytes >= 1048576 or effort <= 0 then
       synced.more = true
@@ -3509,7 +3509,7 @@ function machine.claim(worker, profile, session, room)
     effort = effort - #candidates
 
     last, streak = tenant, tenant == last and streak + 1 or 0
-    local at, rank, id, class = best(candidates, tenant, streak > 0 and min(24, room.tasks + 1) or 2)
+    local at, rank, id, class = best(candidates, tenant, streak > 0 and min(24, capacity.tasks + 1) or 2)
     if not class then
       drop_empty_turns(candidates, tenant)
     elseif candidates.is_foreign[candidates[at]] then
@@ -3522,7 +3522,7 @@ function machine.claim(worker, profile, session, room)
       if size then
         bytes = bytes + size
         if class.mode ~= 200 then
-          room.suspects, room.tasks = room.suspects - class.mode, class.mode == 16 and 0 or room.tasks - 1
+          capacity.suspects, capacity.tasks = capacity.suspects - class.mode, class.mode == 16 and 0 or capacity.tasks - 1
         end
         use_turns(candidates, at, class, tenant)
       end
@@ -3532,11 +3532,11 @@ end
 --@pool/modules.lua:45
 end,
 function() local get = exports[3] local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local first = exports[12] local number = exports[19] local record = exports[23] local include = exports[25] local account = exports[27] local merged_key = exports[30] local class_by = exports[31] local parse_class = exports[32] local queue = exports[33] local report = exports[60] local turn_of = exports[67] local blocked = exports[82] local hold = exports[85] local pack = exports[87] local read = exports[88] local sub = exports[89] local stamp = exports[104] local machine = exports[106] -- luacheck: ignore 211
---@pool/fronts.lua:4
+--@pool/worker/fronts.lua:4
 local by_number, covers = {}, {}
 
-function machine.merged_class(lane, serial)
-  by_number[serial] = by_number[serial] or class_by(pack('>I2c0BI2I4', #lane, lane, 255, 0, serial))
+function machine.merged_class(queue_prefix, serial)
+  by_number[serial] = by_number[serial] or class_by(pack('>I2c0BI2I4', #queue_prefix, queue_prefix, 255, 0, serial))
   return by_number[serial]
 end
 
@@ -3550,13 +3550,13 @@ local function covering(class)
   if class.mode ~= 0 then return found end
   if class.worker then
     local own = machine.seat(class.worker)
-    found[1] = own and machine.merged_class(class.lane, own)
+    found[1] = own and machine.merged_class(class.queue_prefix, own)
     return found
   end
   local shares = get(machine.shares_key(class.group, class.kind)) or ''
   for at = 5, #shares - 12 + 1, 12 do
     local serial, lowest, highest = read('>I4I4I4', shares, at)
-    if lowest <= class.version and class.version <= highest then report(found, machine.merged_class(class.lane, serial)) end
+    if lowest <= class.version and class.version <= highest then report(found, machine.merged_class(class.queue_prefix, serial)) end
   end
   return found
 end
@@ -3659,7 +3659,7 @@ end
 --@pool/modules.lua:46
 end,
 function() local get = exports[3] local UNREAD = exports[7] local range = exports[11] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[19] local name = exports[20] local record = exports[23] local set_timer = exports[24] local include = exports[25] local extension = exports[28] local merged_key = exports[30] local parse_class = exports[32] local notices = exports[57] local report = exports[60] local pack = exports[87] local read = exports[88] local sub = exports[89] local pcall = exports[92] local concat = exports[93] local now = exports[103] local stamp = exports[104] local machine = exports[106] -- luacheck: ignore 211
---@pool/merge.lua:3
+--@pool/worker/merge.lua:3
 local function seat_key(worker) return merged_key(0, 'w') .. worker end
 local function profile_key(profile) return merged_key(0, 'p') .. number(profile) end
 
@@ -3763,7 +3763,7 @@ local function fill_from(entry, into, worker)
 end
 
 local function fill(into, worker)
-  local state, prefix = state_of(into.version), 'r' .. name(into.lane) .. '\000'
+  local state, prefix = state_of(into.version), 'r' .. name(into.queue_prefix) .. '\000'
   while not state.is_filled and effort > 0 do
     effort = effort - 8
     local entries, passed = range(prefix, 32, state.cursor ~= '' and state.cursor), ''
@@ -3873,7 +3873,7 @@ end
 --@pool/modules.lua:48
 end,
 function() local get = exports[3] local blob = exports[21] local fields = exports[22] local parts_of = exports[46] local put_part = exports[48] local pack = exports[87] local read = exports[88] local sub = exports[89] local pcall = exports[92] local min = exports[94] local now = exports[103] local machine = exports[106] -- luacheck: ignore 211
---@pool/attempts.lua:4
+--@pool/inspect/attempts.lua:4
 local function append_failure(stored, failure)
   local count, all, at = read('>I4', stored) + 1, stored .. failure, 5
   while count > 20 or #all - at + 1 - 33 * count > 32768 do
@@ -3888,11 +3888,11 @@ function machine.record_failure(task, error)
   local replaced = error and error ~= before and before or ''
   local failure = pack('>I4I8I8c8BI4c0', task.starts, task.fence, now, task.worker, error and 0 or 1, #replaced, replaced)
   put_part(task, 'f', stored and fields(pcall(append_failure, stored, failure)) or '\000\000\000\001' .. failure)
-  local place = not error and get('W' .. task.worker)
+  local location = not error and get('W' .. task.worker)
   if error then put_part(task, 'e', error) end
-  if place then
+  if location then
     put_part(task, pack('>c1B', 'h', task.starts % 20),
-      pack('>I4', task.starts) .. place)
+      pack('>I4', task.starts) .. location)
   end
   machine.tally(task.spec.kind, error and 12 or 13, 1)
 end
@@ -3909,7 +3909,7 @@ end
 --@pool/modules.lua:49
 end,
 function() local get = exports[3] local prefetch = exports[5] local remove = exports[10] local delete_listed = exports[14] local ENDED = exports[18] local number = exports[19] local blob = exports[21] local record = exports[23] local upgrade = exports[29] local task_by = exports[38] local save = exports[39] local parts_of = exports[46] local put_part = exports[48] local put_body = exports[49] local claimed = exports[62] local repeated = exports[63] local note = exports[65] local set_state = exports[71] local release_key = exports[75] local enter = exports[76] local delete_part = exports[77] local collect = exports[78] local pack = exports[87] local read = exports[88] local unpack = exports[91] local min = exports[94] local max = exports[95] local now = exports[103] local stamp = exports[104] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
---@pool/checkpoints.lua:3
+--@pool/durable/checkpoints.lua:3
 local function new_checkpoint(kind, state, order, began, ended, due, failures, cause, child, error, among, value)
   return kind and {
     kind = kind, state = state, order = order, began = began, ended = ended, due = due, failures = failures, cause = cause,
@@ -3941,12 +3941,12 @@ function machine.checkpoint(task, title)
 end
 
 function machine.summary(task)
-  local count, bytes, news, keeps = record('>I4I8I8B', task.has_parts == 1 and get(parts_of(task) .. 'tq'))
-  return { count = count or 0, bytes = bytes or 0, news = news or 0, keeps = keeps or 0 }
+  local count, bytes, updates, keeps = record('>I4I8I8B', task.has_parts == 1 and get(parts_of(task) .. 'tq'))
+  return { count = count or 0, bytes = bytes or 0, updates = updates or 0, keeps = keeps or 0 }
 end
 
 local function put_summary(task, summary)
-  put_part(task, 'tq', pack('>I4I8I8B', summary.count, summary.bytes, summary.news, summary.keeps))
+  put_part(task, 'tq', pack('>I4I8I8B', summary.count, summary.bytes, summary.updates, summary.keeps))
 end
 
 function machine.put_checkpoint(task, title, new)
@@ -4007,16 +4007,16 @@ commands[30] = function(command)
   return '\000'
 end
 
-function machine.add_news(task, title)
+function machine.add_update(task, title)
   local summary = machine.summary(task)
-  summary.news = summary.news + 1
-  put_part(task, 'tn' .. number(summary.news), title)
+  summary.updates = summary.updates + 1
+  put_part(task, 'tn' .. number(summary.updates), title)
   put_summary(task, summary)
   save(task)
 end
 
 function machine.announce(task, title)
-  machine.add_news(task, title)
+  machine.add_update(task, title)
   if task.state == 119 then
     enter(task)
   elseif task.state == 117 then
@@ -4044,8 +4044,8 @@ end
 commands[31] = function(command) return machine.send_signal(read('>I4c0I2c0I2c0I4c0', command, 2)) end
 
 function machine.suspend_run(task, at, seen)
-  local summary, count, news = machine.summary(task), record('>I4I8', seen)
-  local has_seen_all = news == summary.news and count <= summary.count
+  local summary, count, updates = machine.summary(task), record('>I4I8', seen)
+  local has_seen_all = updates == summary.updates and count <= summary.count
   local is_due = at <= now or (task.deadline > 0 and task.deadline <= now)
   task.crashes = 0
   if not has_seen_all or is_due or header.format ~= 4 then return machine.requeue(task, 0) end
@@ -4054,8 +4054,8 @@ function machine.suspend_run(task, at, seen)
 end
 
 function machine.begin_again(task, restart)
-  local news, body, signals, at = record('>I8I4c0I4', restart)
-  if news ~= machine.summary(task).news then return machine.requeue(task, 0) end
+  local updates, body, signals, at = record('>I8I4c0I4', restart)
+  if updates ~= machine.summary(task).updates then return machine.requeue(task, 0) end
   machine.clear_step_failure(task)
   local lasting = {}
   for _, part in ipairs({ 'tc', 'o' }) do lasting[part] = get(parts_of(task) .. part) or nil end
@@ -4084,7 +4084,7 @@ end
 --@pool/modules.lua:50
 end,
 function() local get = exports[3] local insert = exports[9] local remove = exports[10] local range = exports[11] local delete_listed = exports[14] local ENDED = exports[18] local number = exports[19] local name = exports[20] local set_timer = exports[24] local upgrade = exports[29] local task_by = exports[38] local save = exports[39] local parts_of = exports[46] local put_part = exports[48] local pack = exports[87] local read = exports[88] local sub = exports[89] local byte = exports[90] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
---@pool/children.lua:3
+--@pool/durable/children.lua:3
 local function take_outcome(checkpoint, child)
   if child.state == 111 then
     checkpoint.state, checkpoint.value = 1, get('b' .. child.id) or ''
@@ -4141,7 +4141,7 @@ commands[35] = function(command)
   put_part(parent, 'tr' .. title, machine.encode_checkpoint(checkpoint))
   attach(parent, title, child, checkpoint, is_own == 1)
   machine.put_checkpoint(parent, title, checkpoint)
-  if checkpoint.state == 0 then machine.add_news(parent, title) else machine.announce(parent, title) end
+  if checkpoint.state == 0 then machine.add_update(parent, title) else machine.announce(parent, title) end
   return '\000'
 end
 
@@ -4182,7 +4182,7 @@ end
 --@pool/modules.lua:51
 end,
 function() local get = exports[3] local put = exports[4] local remove = exports[10] local put_listed = exports[13] local ENDED = exports[18] local number = exports[19] local name = exports[20] local record = exports[23] local set_timer = exports[24] local spec_of = exports[34] local task_by = exports[38] local unique_of = exports[43] local resident_of = exports[44] local parts_of = exports[46] local put_body = exports[49] local watch_deadline = exports[51] local is_fresh = exports[53] local is_between_runs = exports[54] local note = exports[65] local set_state = exports[71] local release_key = exports[75] local collect = exports[78] local finish = exports[79] local pack = exports[87] local sub = exports[89] local min = exports[94] local floor = exports[96] local now = exports[103] local machine = exports[106] -- luacheck: ignore 211
---@pool/names.lua:4
+--@pool/produce/names.lua:4
 local function bound_name(spec)
   local suffix = '\000' .. spec.kind
   return sub(spec.unique, -#suffix) == suffix and sub(spec.unique, 1, -#suffix - 1)
@@ -4286,7 +4286,7 @@ end
 --@pool/modules.lua:52
 end,
 function() local get = exports[3] local put = exports[4] local insert = exports[9] local remove = exports[10] local range = exports[11] local ENDED = exports[18] local number = exports[19] local name = exports[20] local record = exports[23] local upgrade = exports[29] local task_by = exports[38] local save = exports[39] local put_part = exports[48] local set_state = exports[71] local finish = exports[79] local activate = exports[80] local pack = exports[87] local read = exports[88] local sub = exports[89] local max = exports[95] local machine = exports[106] -- luacheck: ignore 211
---@pool/followers.lua:3
+--@pool/produce/followers.lua:3
 local function unblock(task, due)
   if task.pending > 0 then set_state(task, 98, due) else activate(task, due, 100) end
 end
@@ -4576,7 +4576,7 @@ end
 --@pool/modules.lua:54
 end,
 function() local get = exports[3] local put = exports[4] local range = exports[11] local name = exports[20] local record = exports[23] local set_timer = exports[24] local include = exports[25] local upgrade = exports[29] local parse_class = exports[32] local task_by = exports[38] local parts_of = exports[46] local put_part = exports[48] local notices = exports[57] local claimed = exports[62] local rank_of = exports[66] local group_of = exports[68] local set_state = exports[71] local make_ready = exports[73] local read = exports[88] local sub = exports[89] local max = exports[95] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
---@pool/moves.lua:3
+--@pool/control/moves.lua:3
 function machine.regroup(subject)
   local tenant, behind = read('>I2c0', subject)
   local group, from = group_of(tenant), sub(subject, behind)
@@ -4613,9 +4613,9 @@ commands[28] = function(command)
   if not (is_active and machine.serves(worker, task.spec) and may_move) then return '\006' end
   put_part(task, 'td', (get(parts_of(task) .. 'td') or '') .. task.worker)
   task.starts = max(0, task.starts - 1)
-  local has_lane = task.spec.routing >= 2 or upgrade(86400000)
-  set_state(task, 114, rank_of(task), has_lane and worker)
-  if not has_lane then include(notices, '\001' .. worker) end
+  local has_own_queue = task.spec.routing >= 2 or upgrade(86400000)
+  set_state(task, 114, rank_of(task), has_own_queue and worker)
+  if not has_own_queue then include(notices, '\001' .. worker) end
   return '\000'
 end
 --@pool/modules.lua:55
@@ -4711,7 +4711,7 @@ end
 --@pool/modules.lua:56
 end,
 function() local get = exports[3] local remove = exports[10] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[19] local blob = exports[21] local record = exports[23] local set_timer = exports[24] local task_by = exports[38] local is_fresh = exports[53] local report = exports[60] local pack = exports[87] local read = exports[88] local sub = exports[89] local byte = exports[90] local now = exports[103] local stamp = exports[104] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
---@pool/schedules.lua:3
+--@pool/produce/schedules.lua:3
 local function schedule_of(key)
   local version, revision, due, timer, missed, last, plan, timing, template, behind = record('>I4I8I8I8I8I2c0I4c0I4c0I4c0', get(key))
   return version and {
@@ -4791,7 +4791,7 @@ end
 --@pool/modules.lua:57
 end,
 function() local get = exports[3] local put = exports[4] local TIMED = exports[16] local ENDED = exports[18] local name = exports[20] local include = exports[25] local account = exports[27] local task_by = exports[38] local is_shadow = exports[52] local enter = exports[76] local finish = exports[79] local call = exports[86] local read = exports[88] local sub = exports[89] local LIMITS = exports[99] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
---@pool/operator.lua:3
+--@pool/control/operator.lua:3
 commands[23] = function(command)
   local limit, paused = read('>I4c0B', command, 2)
   if sub(limit, 1, 1) == 'S' then return machine.pause_schedule(limit, paused == 1) end
@@ -4885,7 +4885,7 @@ end
 
 local function set_keeps(task, keeps)
   local summary = machine.summary(task)
-  put(parts_of(task) .. 'tq', pack('>I4I8I8B', summary.count, summary.bytes, summary.news, keeps))
+  put(parts_of(task) .. 'tq', pack('>I4I8I8B', summary.count, summary.bytes, summary.updates, keeps))
 end
 
 local function drop_archived(shelf, entry)
@@ -4955,7 +4955,7 @@ end
 --@pool/modules.lua:60
 end,
 function() local get = exports[3] local remove = exports[10] local TIMED = exports[16] local ENDED = exports[18] local number = exports[19] local parts_of = exports[46] local finish = exports[79] local machine = exports[106] -- luacheck: ignore 211
---@pool/compensation.lua:3
+--@pool/durable/compensation.lua:3
 function machine.cancel_signal(task) return machine.checkpoint(task, '(cancel)') end
 
 local function compensates(task) return task.has_parts == 1 and get(parts_of(task) .. 'tc') end
@@ -4965,7 +4965,7 @@ function machine.ask_to_compensate(task, cause)
   remove('z' .. number(task.deadline) .. 'E' .. task.id, 'z')
   task.deadline = 0
   machine.put_checkpoint(task, '(cancel)', machine.new_signal(0, cause))
-  machine.add_news(task, '(cancel)')
+  machine.add_update(task, '(cancel)')
   return true
 end
 
@@ -5046,7 +5046,7 @@ end
 --@pool/modules.lua:62
 end,
 function() local get = exports[3] local put_listed = exports[13] local number = exports[19] local record = exports[23] local upgrade = exports[29] local task_by = exports[38] local parts_of = exports[46] local repeated = exports[63] local read = exports[88] local byte = exports[90] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
---@pool/mailbox.lua:3
+--@pool/durable/mailbox.lua:3
 commands[37] = function(command)
   local token, id, mailbox, value, starts, at = read('>I4c0I2c0I2c0I4c0I4', command, 2)
   local reply = repeated(token)
@@ -5073,7 +5073,7 @@ end
 --@pool/modules.lua:63
 end,
 function() local get = exports[3] local put = exports[4] local blob = exports[21] local record = exports[23] local set_timer = exports[24] local account = exports[27] local report = exports[60] local call = exports[86] local pack = exports[87] local read = exports[88] local byte = exports[90] local min = exports[94] local RECORDS = exports[97] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
---@pool/grants.lua:3
+--@pool/parts/grants.lua:3
 commands[41] = function(command)
   local limit, expected, waiting, running, latest, ledger, row, next = read('>I4c0I4c0I8I8I8I4c0I4c0I8', command, 2)
   local each = account(limit)

@@ -42,7 +42,7 @@ local here = tonumber(server_run)
 local META = '>I8I8I8I8I8I8I8I8I8I8I8'
 local meta = redis.pcall('HGET', info, '')
 if type(meta) == 'table' then return meta end
-local generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, latest =
+local generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, latest =
   0, 0, 0, 1, 0, 0, 0, 0, 0, here, 0
 
 local renewed = false
@@ -160,7 +160,7 @@ if policy.when_behind > 0 then slack = policy.when_behind - 1 end
   if has_only_limits then policy = nil end
 end
 if meta then
-  generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, latest =
+  generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, latest =
     struct.unpack(META, meta)
 
   if latest - now < 60000 then now = math.max(now, latest) end
@@ -198,19 +198,19 @@ end
 if is_plain then
   local first = last + 1
   local head = struct.pack('>c1I8I8I8I8I4', 'e', generation, first, now, total, count)
-  local id = string.format('%d-%d', life, last + count)
+  local id = string.format('%d-%d', incarnation, last + count)
 --@overlap.lua:4
-local overlaps = count > 1 and redis.pcall('XRANGE', log, string.format('%d-%d', life, first), '+', 'COUNT', 1)[1]
+local overlaps = count > 1 and redis.pcall('XRANGE', log, string.format('%d-%d', incarnation, first), '+', 'COUNT', 1)[1]
 --@stream/append.lua:30
   if not overlaps and type(redis.pcall('XADD', log, id, head, events)) == 'string' then
     last, total = last + count, total + bytes
     if first_kept > cut then
       cut = first_kept
-      redis.call('XTRIM', log, 'MINID', string.format('%d-%d', life, cut))
+      redis.call('XTRIM', log, 'MINID', string.format('%d-%d', incarnation, cut))
     end
     if policy then policy.note_write(last, now) end
     local packed =
-      struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, now)
+      struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, now)
     redis.call('HSET', info, '', packed .. head_end)
 --@stream/tell.lua:3
 if #events > 262144 then
@@ -229,7 +229,7 @@ end
 local before_all = last
 
 local function write_meta()
-  local packed = struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, now)
+  local packed = struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, now)
   if renewed then
     local begins = struct.pack('>I8I8', generation, before_all + 1)
     local generations = (redis.call('HGET', info, '\1') or '') .. begins
@@ -238,11 +238,11 @@ local function write_meta()
   redis.call('HSET', info, '', packed .. head_end)
 end
 
-local function id_of(number) return string.format('%d-%d', life, number) end
+local function id_of(number) return string.format('%d-%d', incarnation, number) end
 
 
 local function catch_up()
-  if life == 0 then return end
+  if incarnation == 0 then return end
   while true do
     local entry = redis.call('XRANGE', log, '(' .. id_of(last), '+', 'COUNT', 1)[1]
     if not entry then break end
@@ -308,7 +308,7 @@ end
 local function create()
   if meta then return end
   generation, window, renewed = new_generation(), now, true
-  life = generation
+  incarnation = generation
 
 
   redis.call('UNLINK', info, KEYS[4], KEYS[5], marks, KEYS[7])

@@ -31,7 +31,7 @@ do
     end
   end
 end
---@stream/group_life.lua:3
+--@stream/group/generation.lua:3
 local info, group, leases = KEYS[1], KEYS[2], KEYS[3]
 local meta = redis.call('HGET', info, '')
 if meta and (#meta <= 88 or string.find(meta, '\255', 89, true)) then
@@ -64,14 +64,14 @@ local is_outdated = #head > 64 and #head <= 128 and string.byte(head) == 0 and s
   if is_outdated then return 'PONOSOUTDATED' end
   return check_head(head, 88, wanted)
 end
---@stream/group_life.lua:7
+--@stream/group/generation.lua:7
   local refusal = check_stream(meta)
   if refusal then return redis.error_reply(refusal) end
 end
 
 if not meta or struct.unpack('>I8', meta, 65) ~= tonumber(ARGV[3]) then return { -1 } end
 if redis.call('HGET', group, 'g') ~= ARGV[3] then return { -1 } end
---@stream/group.lua:11
+--@stream/group/update.lua:11
 local goes, takes, parts = ARGV[6], ARGV[8], tonumber(ARGV[9])
 if ARGV[7] ~= '' then
   local count = redis.call('ZSCORE', leases, goes)
@@ -90,13 +90,13 @@ for index = 1, parts do
   end
 end
 
---@stream/change.lua:5
+--@stream/group/change.lua:5
 local function tell_change(leases, channel, name)
   redis.pcall('ZADD', leases, 1 + (redis.call('ZSCORE', leases, '') or 0), '')
   local told = redis.pcall('PUBLISH', channel, 'g' .. name)
   return type(told) == 'number' and told or 0
 end
---@stream/group.lua:30
+--@stream/group/update.lua:30
 local function commit()
   for index = 1, parts do
     local field, value = ARGV[8 + 2 * index], ARGV[9 + 2 * parts + index]
@@ -114,6 +114,6 @@ local function commit()
     redis.pcall('PUBLISH', ARGV[1], 'g' .. ARGV[5])
   end
 end
---@stream/commit_group.lua:4
+--@stream/group/commit.lua:4
 commit()
 return { 1 }

@@ -31,7 +31,7 @@ do
     end
   end
 end
---@stream/delete_group.lua:5
+--@stream/group/delete.lua:5
 local meta = redis.pcall('HGET', KEYS[1], '')
 if type(meta) == 'table' then return meta end
 --@head.lua:4
@@ -63,7 +63,7 @@ local is_outdated = #head > 64 and #head <= 128 and string.byte(head) == 0 and s
   if is_outdated then return 'PONOSOUTDATED' end
   return check_head(head, 88, wanted)
 end
---@stream/delete_group.lua:8
+--@stream/group/delete.lua:8
 local refusal = meta and check_stream(meta)
 if refusal then return redis.error_reply(refusal) end
 redis.call('UNLINK', KEYS[2], KEYS[3])

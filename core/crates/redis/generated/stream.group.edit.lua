@@ -31,7 +31,7 @@ do
     end
   end
 end
---@stream/edit.lua:9
+--@stream/group/edit.lua:9
 local info, group, leases, version, kind = KEYS[1], KEYS[2], KEYS[3], ARGV[4], ARGV[5]
 local meta = redis.call('HGET', info, '')
 if not meta then return -1 end
@@ -64,11 +64,11 @@ local is_outdated = #head > 64 and #head <= 128 and string.byte(head) == 0 and s
   if is_outdated then return 'PONOSOUTDATED' end
   return check_head(head, 88, wanted)
 end
---@stream/edit.lua:13
+--@stream/group/edit.lua:13
 local refusal = check_stream(meta)
 if refusal then return redis.error_reply(refusal) end
-local generation, last, _, cut, _, _, _, _, life = struct.unpack('>I8I8I8I8I8I8I8I8I8', meta)
-if tonumber(redis.call('HGET', group, 'g') or 0) ~= life then return -1 end
+local generation, last, _, cut, _, _, _, _, incarnation = struct.unpack('>I8I8I8I8I8I8I8I8I8', meta)
+if tonumber(redis.call('HGET', group, 'g') or 0) ~= incarnation then return -1 end
 if ARGV[3] ~= '0' and tonumber(ARGV[3]) ~= generation then return 0 end
 if kind == 'samples' then
   redis.call('HSET', group, 'h', ARGV[6])
@@ -80,14 +80,14 @@ local stored, fields, parts = redis.call('HGETALL', group), {}, {}
 for at = 1, #stored, 2 do
   if string.find(stored[at], '^[lm]') then fields[#fields + 1], parts[stored[at]] = stored[at], string.sub(stored[at + 1], 9) end
 end
-local function is_lane(field) return string.sub(field, 1, 1) == 'l' end
+local function is_partition(field) return string.sub(field, 1, 1) == 'l' end
 local WAITING, RUN, NUMBER_WAITING = 20, 28, 17
 
 
 local function each_run(visit)
   for _, field in ipairs(fields) do
     local part, at, size, lists = parts[field], NUMBER_WAITING, WAITING, 1
-    if not is_lane(field) then at, size, lists = 5, RUN, part and struct.unpack('>I2', part) or 0 end
+    if not is_partition(field) then at, size, lists = 5, RUN, part and struct.unpack('>I2', part) or 0 end
     for _ = 1, lists do
       local count = struct.unpack('>I4', part, at)
       for run = at + 4, at + count * size, size do
@@ -101,7 +101,7 @@ end
 
 
 local function splice(field, count_at, at, removed, added)
-  local part, size = parts[field], is_lane(field) and WAITING or RUN
+  local part, size = parts[field], is_partition(field) and WAITING or RUN
   local count = struct.pack('>I4', struct.unpack('>I4', part, count_at) - removed + #added)
   local before = string.sub(part, 1, count_at - 1) .. count .. string.sub(part, count_at + 4, at - 1)
   parts[field] = before .. table.concat(added) .. string.sub(part, at + removed * size)
@@ -141,8 +141,8 @@ if kind == 'settings' and redis.call('HGET', group, 'o') ~= ARGV[6] then return 
 if kind == 'skip' and not skip(tonumber(ARGV[6])) then return 0 end
 if kind == 'requeue' and not requeue() then return 0 end
 if kind == 'seek' then
-  local lane = struct.pack('>I8I8I4', math.min(math.max(tonumber(ARGV[6]), cut - 1), last), 0, 0)
-  for _, field in ipairs(fields) do parts[field] = is_lane(field) and lane end
+  local partition = struct.pack('>I8I8I4', math.min(math.max(tonumber(ARGV[6]), cut - 1), last), 0, 0)
+  for _, field in ipairs(fields) do parts[field] = is_partition(field) and partition end
 end
 local floor = last
 each_run(function(_, first) floor = math.min(floor, first - 1) end)
@@ -150,7 +150,7 @@ each_run(function(_, first) floor = math.min(floor, first - 1) end)
 if kind == 'settings' then redis.call('HSET', group, 'o', ARGV[7], 'f', ARGV[8]) end
 if kind == 'pause' then redis.call('HSET', group, 'p', ARGV[6]) end
 for _, field in ipairs(fields) do
-  if is_lane(field) then floor = math.min(floor, (struct.unpack('>I8', parts[field]))) end
+  if is_partition(field) then floor = math.min(floor, (struct.unpack('>I8', parts[field]))) end
   if parts[field] then
     redis.call('HSET', group, field, version .. parts[field])
   else
@@ -160,12 +160,12 @@ for _, field in ipairs(fields) do
 end
 redis.call('HSET', group, 'e', version)
 redis.call('HSET', info, ARGV[2], string.format('%d', floor))
---@stream/change.lua:5
+--@stream/group/change.lua:5
 local function tell_change(leases, channel, name)
   redis.pcall('ZADD', leases, 1 + (redis.call('ZSCORE', leases, '') or 0), '')
   local told = redis.pcall('PUBLISH', channel, 'g' .. name)
   return type(told) == 'number' and told or 0
 end
---@stream/edit.lua:109
+--@stream/group/edit.lua:109
 tell_change(leases, ARGV[1], ARGV[2])
 return 1

@@ -31,7 +31,7 @@ do
     end
   end
 end
---@stream/join.lua:11
+--@stream/group/join.lua:11
 local needs_policy = true
 --@stream/begin.lua:16
 local info, log, marks = KEYS[1], KEYS[2], KEYS[6]
@@ -42,7 +42,7 @@ local here = tonumber(server_run)
 local META = '>I8I8I8I8I8I8I8I8I8I8I8'
 local meta = redis.pcall('HGET', info, '')
 if type(meta) == 'table' then return meta end
-local generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, latest =
+local generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, latest =
   0, 0, 0, 1, 0, 0, 0, 0, 0, here, 0
 
 local renewed = false
@@ -160,7 +160,7 @@ if policy.when_behind > 0 then slack = policy.when_behind - 1 end
   if has_only_limits then policy = nil end
 end
 if meta then
-  generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, latest =
+  generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, latest =
     struct.unpack(META, meta)
 
   if latest - now < 60000 then now = math.max(now, latest) end
@@ -175,7 +175,7 @@ end
 local before_all = last
 
 local function write_meta()
-  local packed = struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, life, run, now)
+  local packed = struct.pack(META, generation, last, total, cut, base, window, mark_bytes, mark_time, incarnation, run, now)
   if renewed then
     local begins = struct.pack('>I8I8', generation, before_all + 1)
     local generations = (redis.call('HGET', info, '\1') or '') .. begins
@@ -184,11 +184,11 @@ local function write_meta()
   redis.call('HSET', info, '', packed .. head_end)
 end
 
-local function id_of(number) return string.format('%d-%d', life, number) end
+local function id_of(number) return string.format('%d-%d', incarnation, number) end
 
 
 local function catch_up()
-  if life == 0 then return end
+  if incarnation == 0 then return end
   while true do
     local entry = redis.call('XRANGE', log, '(' .. id_of(last), '+', 'COUNT', 1)[1]
     if not entry then break end
@@ -254,7 +254,7 @@ end
 local function create()
   if meta then return end
   generation, window, renewed = new_generation(), now, true
-  life = generation
+  incarnation = generation
 
 
   redis.call('UNLINK', info, KEYS[4], KEYS[5], marks, KEYS[7])
@@ -335,15 +335,15 @@ else
 end
 --@stream/store.lua:137
 end
---@stream/join.lua:14
+--@stream/group/join.lua:14
 local group, leases, name, settings, consumer = KEYS[8], KEYS[9], ARGV[4], ARGV[5], ARGV[6]
 catch_up()
 if not meta then
   create()
   write_meta()
 end
-local version, life_of_group, settled = ARGV[10], redis.call('HGET', group, 'g'), nil
-if life_of_group ~= string.format('%d', life) then
+local version, incarnation_of_group, settled = ARGV[10], redis.call('HGET', group, 'g'), nil
+if incarnation_of_group ~= string.format('%d', incarnation) then
   redis.call('UNLINK', group, leases)
   local first = redis.call('XLEN', log) > 0 and cut or last + 1
   local number, after = tonumber(ARGV[8]), last
@@ -351,29 +351,29 @@ if life_of_group ~= string.format('%d', life) then
   if ARGV[7] == 'last' then after = math.max(first - 1, last - number) end
   if ARGV[7] == 'behind' then after = math.min(math.max(number, first - 1), last) end
 
-  settled = not life_of_group and tonumber(redis.call('HGET', info, name) or '')
+  settled = not incarnation_of_group and tonumber(redis.call('HGET', info, name) or '')
   if settled then after = math.min(settled, last) end
-  local lane = version .. struct.pack('>I8I8I4', after, 0, 0)
-  for index = 0, tonumber(ARGV[9]) - 1 do redis.call('HSET', group, 'l' .. index, lane) end
-  redis.call('HSET', group, 'o', settings, 'g', string.format('%d', life))
+  local partition = version .. struct.pack('>I8I8I4', after, 0, 0)
+  for index = 0, tonumber(ARGV[9]) - 1 do redis.call('HSET', group, 'l' .. index, partition) end
+  redis.call('HSET', group, 'o', settings, 'g', string.format('%d', incarnation))
   redis.call('HSET', info, name, string.format('%d', after))
 end
 local theirs = redis.call('HGET', group, 'o')
 if theirs ~= settings then return { 0, theirs } end
 redis.call('HSET', group, 'm' .. consumer, version .. struct.pack('>I2', 0))
---@stream/beat.lua:4
+--@stream/group/heartbeat.lua:4
 local function beat(leases, consumer)
   local highest = tonumber(redis.call('ZRANGE', leases, -1, -1, 'WITHSCORES')[2] or 0)
   redis.call('ZADD', leases, math.max(now, highest + 1), consumer)
 end
---@stream/change.lua:5
+--@stream/group/change.lua:5
 local function tell_change(leases, channel, name)
   redis.pcall('ZADD', leases, 1 + (redis.call('ZSCORE', leases, '') or 0), '')
   local told = redis.pcall('PUBLISH', channel, 'g' .. name)
   return type(told) == 'number' and told or 0
 end
---@stream/join.lua:41
+--@stream/group/join.lua:41
 beat(leases, consumer)
 local told = tell_change(leases, ARGV[1], name)
 local fields, consumers = redis.call('HGETALL', group), redis.call('ZRANGE', leases, 0, -1, 'WITHSCORES')
-return { 1, life, fields, consumers, told, settled and 1 or 0 }
+return { 1, incarnation, fields, consumers, told, settled and 1 or 0 }

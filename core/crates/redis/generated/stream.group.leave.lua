@@ -31,6 +31,6 @@ do
     end
   end
 end
---@stream/leave.lua:5
+--@stream/group/leave.lua:5
 redis.call('HDEL', KEYS[1], 'm' .. ARGV[1])
 return redis.call('ZREM', KEYS[2], ARGV[1])

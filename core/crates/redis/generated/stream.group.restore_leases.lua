@@ -31,14 +31,14 @@ do
     end
   end
 end
---@stream/restore_leases.lua:6
+--@stream/group/restore_leases.lua:6
 local now, restored = tonumber(ARGV[1]), 0
---@stream/beat.lua:4
+--@stream/group/heartbeat.lua:4
 local function beat(leases, consumer)
   local highest = tonumber(redis.call('ZRANGE', leases, -1, -1, 'WITHSCORES')[2] or 0)
   redis.call('ZADD', leases, math.max(now, highest + 1), consumer)
 end
---@stream/restore_leases.lua:8
+--@stream/group/restore_leases.lua:8
 for at = 2, #ARGV do
   if redis.call('HEXISTS', KEYS[1], 'm' .. ARGV[at]) == 1 and not redis.call('ZSCORE', KEYS[2], ARGV[at]) then
     beat(KEYS[2], ARGV[at])

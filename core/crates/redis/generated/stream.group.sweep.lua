@@ -31,10 +31,10 @@ do
     end
   end
 end
---@stream/sweep.lua:5
+--@stream/group/sweep.lua:5
 local meta = redis.call('HGET', KEYS[1], '')
-local life = meta and #meta >= 72 and string.format('%d', (struct.unpack('>I8', meta, 65)))
+local incarnation = meta and #meta >= 72 and string.format('%d', (struct.unpack('>I8', meta, 65)))
 for at = 2, #KEYS, 2 do
-  if not life or redis.pcall('HGET', KEYS[at], 'g') ~= life then redis.call('UNLINK', KEYS[at], KEYS[at + 1]) end
+  if not incarnation or redis.pcall('HGET', KEYS[at], 'g') ~= incarnation then redis.call('UNLINK', KEYS[at], KEYS[at + 1]) end
 end
 return 1

@@ -33,7 +33,7 @@ do
 end
 --@stream/heartbeat.lua:10
 local now = tonumber(ARGV[2])
---@stream/beat.lua:4
+--@stream/group/heartbeat.lua:4
 local function beat(leases, consumer)
   local highest = tonumber(redis.call('ZRANGE', leases, -1, -1, 'WITHSCORES')[2] or 0)
   redis.call('ZADD', leases, math.max(now, highest + 1), consumer)

@@ -34,8 +34,8 @@ end
 --@stream/measure.lua:6
 local meta = redis.call('HGET', KEYS[1], '')
 if not meta or #meta < 72 then return {} end
-local generation, last, total, cut, _, _, _, _, life = struct.unpack('>I8I8I8I8I8I8I8I8I8', meta)
-local found = redis.call('XRANGE', KEYS[2], string.format('%d-%d', life, cut), '+', 'COUNT', 1)[1]
+local generation, last, total, cut, _, _, _, _, incarnation = struct.unpack('>I8I8I8I8I8I8I8I8I8', meta)
+local found = redis.call('XRANGE', KEYS[2], string.format('%d-%d', incarnation, cut), '+', 'COUNT', 1)[1]
 if not found or #found[2][1] ~= 37 then return {} end
 local _, first, _, before = struct.unpack('>I8I8I8I8', found[2][1], 2)
 local events, at = found[2][2], 1

@@ -67,7 +67,7 @@ end
 --@stream/purge.lua:9
 local refusal = check_stream(meta)
 if refusal then return redis.error_reply(refusal) end
-local _, last, total, cut, _, _, _, _, life = struct.unpack('>I8I8I8I8I8I8I8I8I8', meta)
+local _, last, total, cut, _, _, _, _, incarnation = struct.unpack('>I8I8I8I8I8I8I8I8I8', meta)
 --@empty_log.lua:3
 local about = redis.pcall('XINFO', 'STREAM', log)
 redis.call('UNLINK', log)
@@ -84,5 +84,5 @@ redis.call('UNLINK', marks, removed)
 redis.call('RPUSH', marks, struct.pack('>I8I8I8', last + 1, total, tonumber(ARGV[2])))
 redis.call('HSET', info, '', string.sub(meta, 1, 24) .. struct.pack('>I8I8', last + 1, total) .. string.sub(meta, 41))
 
-redis.pcall('PUBLISH', ARGV[1], 'x' .. struct.pack('>I8I8', life, last))
+redis.pcall('PUBLISH', ARGV[1], 'x' .. struct.pack('>I8I8', incarnation, last))
 return last + 1 - cut

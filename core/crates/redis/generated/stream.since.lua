@@ -34,9 +34,9 @@ end
 --@stream/since.lua:5
 local meta = redis.call('HGET', KEYS[1], '')
 if not meta then return 1 end
-local last, life = struct.unpack('>I8', meta, 9), struct.unpack('>I8', meta, 65)
+local last, incarnation = struct.unpack('>I8', meta, 9), struct.unpack('>I8', meta, 65)
 local function entry_at(number)
-  local id = string.format('%d-%d', life, number)
+  local id = string.format('%d-%d', incarnation, number)
   local found = redis.call('XRANGE', KEYS[2], id, '+', 'COUNT', 1)[1]
   if not found then return nil end
   local _, first, at, _, count = struct.unpack('>I8I8I8I8I4', found[2][1], 2)

@@ -5,7 +5,7 @@ use super::*;
 /// The first words of all refusals in the sources of Redis 7.0 and 8, but for those of Sentinel and of commands that this
 /// engine does not use; and what each has to come to.
 #[rustfmt::skip]
-const KNOWN: [(&str, ErrorKind, bool); 20] = [
+const KNOWN: [(&str, ErrorKind, bool); 21] = [
     ("LOADING Redis is loading the dataset in memory", ErrorKind::Unavailable, true),
     ("BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.", ErrorKind::Unavailable, true),
     ("MISCONF Redis is configured to save RDB snapshots", ErrorKind::Unavailable, true),
@@ -21,6 +21,7 @@ const KNOWN: [(&str, ErrorKind, bool); 20] = [
     ("OOM command not allowed when used memory > 'maxmemory'.", ErrorKind::Limited, true),
     ("WRONGTYPE Operation against a key holding the wrong kind of value", ErrorKind::Invalid, true),
     ("PONOSCODEC json", ErrorKind::Invalid, true),
+    ("PONOSLATE the client has sent a later write", ErrorKind::Unavailable, true),
     ("DENIED Redis is running in protected mode", ErrorKind::Invalid, false),
     ("NOPROTO unsupported protocol version", ErrorKind::Invalid, false),
     ("MOVED 3999 127.0.0.1:6381", ErrorKind::Unavailable, true),

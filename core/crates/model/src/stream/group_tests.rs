@@ -106,12 +106,16 @@ fn a_partition_with_order_has_one_owner() {
     assert_eq!(group.apply(B, &Request::Claim(0), 2), Answer::Done);
     assert_eq!(group.apply(B, &again(2, &[1, 2]), 2), Answer::Done);
     assert_eq!(group.apply(B, &Request::Leave, 3), Answer::Done);
-    assert_eq!(group.apply(A, &Request::Claim(0), 3), Answer::Done, "a lane is free when its owner is gone");
+    assert_eq!(
+        group.apply(A, &Request::Claim(0), 3),
+        Answer::Done,
+        "a partition is free when its owner is gone"
+    );
 }
 
 /// One random request, as far as it makes sense.
 fn request(group: &Group, consumer: ConsumerId, kind: u8, pick: u64, now: u64) -> Request {
-    let partition = PartitionId::try_from(pick % group.partitions().len() as u64).expect("a lane");
+    let partition = PartitionId::try_from(pick % group.partitions().len() as u64).expect("a partition");
     let state = &group.partitions()[usize::from(partition)];
     let mine = group.members().get(&consumer).and_then(|member| member.in_flight.get(&partition));
     let mine: Vec<u64> = mine.into_iter().flat_map(Ranges::iter).map(|(seq, _)| seq).collect();

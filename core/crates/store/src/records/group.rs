@@ -66,7 +66,7 @@ pub fn part_of(field: &[u8]) -> Result<Option<Part>> {
     let parted = str::from_utf8(field).ok().and_then(|field| field.split_at_checked(1));
     Ok(match parted.ok_or_else(|| corrupt("a field of a group"))? {
         ("l", partition) => {
-            Some(Part::Partition(partition.parse().map_err(|_| corrupt("a lane of a group"))?))
+            Some(Part::Partition(partition.parse().map_err(|_| corrupt("a partition of a group"))?))
         }
         ("m", name) => Some(Part::Member(id(name.as_bytes()).ok_or_else(|| corrupt("a member of a group"))?)),
         _ => None,
@@ -111,7 +111,7 @@ pub fn decode(
     if (0..).zip(partitions.keys()).any(|(wanted, partition): (PartitionId, _)| wanted != *partition)
         || partitions.is_empty()
     {
-        return Err(corrupt("a group lacks a lane"));
+        return Err(corrupt("a group lacks a partition"));
     }
     Ok(Group::from_parts(partitions.into_values().collect(), members, is_ordered)
         .with_control(control(fields)))

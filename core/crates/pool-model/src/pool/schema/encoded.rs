@@ -17,7 +17,7 @@ pub(super) fn all() -> Vec<(String, Value)> {
         ("FALSE", false.encode()),
         ("NO_WORKER", no_worker.encode()),
         ("TRUE", true.encode()),
-        ("WORKER_LANE_LENGTH", keys::worker_queues(no_worker)[..size_of::<u16>()].to_vec().into()),
+        ("WORKER_QUEUES_LENGTH", keys::worker_queues(no_worker)[..size_of::<u16>()].to_vec().into()),
     ];
     // Records, and parts of records, whose fields are all 0 or empty.
     let layouts = [

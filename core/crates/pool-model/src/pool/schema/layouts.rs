@@ -98,7 +98,7 @@ const KEYS: &[(&str, &[&str])] = &[
     ("OWN_ID_ENTRY", &[LETTER, NAME, RAW]),
     ("PART_KEY", &[LETTER, U64, NAME, LETTER]),
     ("PARTS_PREFIX", &[LETTER, U64, NAME]),
-    ("PLACE_PART", &[LETTER, BYTE]),
+    ("LOCATION_PART", &[LETTER, BYTE]),
     ("PRIORITY_ENTRY", &[LETTER, BYTE, RAW]),
     ("QUEUE_KEY", &[LETTER, RAW, NAME]),
     ("SHARES_KEY", &[RAW, NAME, RAW]),

@@ -35,7 +35,7 @@ const SINGLE_BYTES: &[Group<u8>] = &[
     ("Spec", &[("KIND_SEPARATOR", records::KIND_SEPARATOR as u8), ("OWN_ID", records::OWN_ID)]),
     // It is never stored, so it is not among the tags that are read.
     ("State", &[("New", State::New as u8)]),
-    ("Task", &[("NEWS", task::UPDATES as u8), ("SHADOW_MARK", task::SHADOW_MARK as u8)]),
+    ("Task", &[("UPDATES", task::UPDATES as u8), ("SHADOW_MARK", task::SHADOW_MARK as u8)]),
 ];
 
 const BYTE_STRINGS: &[Group<&[u8]>] = &[

@@ -155,10 +155,10 @@ pub(super) fn unused_capacity(pool: &Traffic) -> Option<(Task, u64)> {
         let session: Session = pool.record(&keys::session(worker)).unwrap_or_default();
         let served =
             pool.record::<super::super::records::Served>(&keys::key(b'K').number(worker).then(&*class.kind));
-        let is_its_lane = class.worker.map_or(class.group == session.group, |owner| owner == worker);
+        let is_its_queue = class.worker.map_or(class.group == session.group, |owner| owner == worker);
         let has_capacity =
             !session.idle.is_empty() && (class.mode == RESIDENT || class.mode <= session.suspects);
-        is_its_lane
+        is_its_queue
             && has_capacity
             && served.is_some_and(|served| (served.lowest..=served.highest).contains(&class.version))
     };

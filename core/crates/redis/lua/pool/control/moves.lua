@@ -36,8 +36,8 @@ commands[<Command.Pass>] = function(command)
   if not (is_active and machine.serves(worker, task.spec) and may_move) then return '<Reply.Conflict>' end
   put_part(task, '<Part.DECLINED>', (get(parts_of(task) .. '<Part.DECLINED>') or '') .. task.worker)
   task.starts = max(0, task.starts - 1)
-  local has_partition = task.spec.routing >= <Routing.Keyed> or upgrade(<OPTIONAL_UPGRADE_DELAY_MS>)
-  set_state(task, <State.Ready>, rank_of(task), has_partition and worker)
-  if not has_partition then include(notices, '<Notice.Wake>' .. worker) end
+  local has_own_queue = task.spec.routing >= <Routing.Keyed> or upgrade(<OPTIONAL_UPGRADE_DELAY_MS>)
+  set_state(task, <State.Ready>, rank_of(task), has_own_queue and worker)
+  if not has_own_queue then include(notices, '<Notice.Wake>' .. worker) end
   return '<Reply.Done>'
 end

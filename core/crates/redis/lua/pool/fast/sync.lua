@@ -79,7 +79,7 @@ local function served_queues(worker, group)
   local entries = stored_range('<Key.TURNS>', '2')
   if not entries[1] then return entries end
   if entries[2] or sub(entries[1], 1, #prefix) ~= prefix then
-    if stored_range('<Key.TURNS><Encoded.WORKER_PARTITION_LENGTH><Key.WORKER_QUEUES>' .. worker, '1')[1] then return end
+    if stored_range('<Key.TURNS><Encoded.WORKER_QUEUES_LENGTH><Key.WORKER_QUEUES>' .. worker, '1')[1] then return end
     entries = stored_range(prefix, '<TOO_MANY_FAST_QUEUES>')
     if entries[<TOO_MANY_FAST_QUEUES>] then return end
     if not entries[1] then return entries end
