@@ -1579,7 +1579,7 @@ func readRedriven(a *answer) (r Redriven) {
 	return r
 }
 
-// ResumePlan is what a [resume](super::Task::resume_with) would do, by the names of checkpoints.
+// ResumePlan is what a [resume](crate::pool::Task::resume_with) would do, by the names of checkpoints.
 type ResumePlan struct {
 	// Retried: the steps and children that have failed, and run again.
 	Retried []string

@@ -1264,7 +1264,7 @@ internal fun Any?.asRedriven(): Redriven {
     )
 }
 
-/** What a [resume](super::Task::resume_with) would do, by the names of checkpoints. */
+/** What a [resume](crate::pool::Task::resume_with) would do, by the names of checkpoints. */
 @ConsistentCopyVisibility
 public data class ResumePlan internal constructor(
     /** The steps and children that have failed, and run again. */

@@ -1525,7 +1525,7 @@ export type RedrivenFields = [sent: bigint, gone: bigint, more: boolean];
 export const redriven = ([sent, gone, more]: RedrivenFields): Redriven =>
   data({ sent: Number(sent), gone: Number(gone), more });
 
-/** What a [resume](super::Task::resume_with) would do, by the names of checkpoints. */
+/** What a [resume](crate::pool::Task::resume_with) would do, by the names of checkpoints. */
 export interface ResumePlan {
   /** The steps and children that have failed, and run again. */
   readonly retried: string[];

@@ -898,7 +898,7 @@ class Redriven(Data):
 
 @dataclass(frozen=True)
 class ResumePlan(Data):
-    """What a [resume](super::Task::resume_with) would do, by the names of checkpoints."""
+    """What a [resume](crate::pool::Task::resume_with) would do, by the names of checkpoints."""
 
     retried: list[str]
     """The steps and children that have failed, and run again."""
