@@ -9,11 +9,11 @@ use super::options::check_name;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Whose {
-    /// That of a tenant.
+    /// One tenant.
     Tenant(String),
-    /// That of a kind of tasks, in all its versions.
+    /// One kind of tasks, in all its versions.
     Kind(String),
-    /// That of a key, for all tenants together. It applies to tasks that are added while it is set; the default [`Limit`](super::Limit) removes it.
+    /// One key, for all tenants together. It applies to tasks that are added while it is set; the default [`Limit`](super::Limit) removes it.
     Key(String),
     /// That of the whole pool: only [`Limit::waiting`](super::Limit::waiting). It counts tasks that are added while it is set.
     Pool,

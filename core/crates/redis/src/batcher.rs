@@ -218,7 +218,7 @@ impl<F: BatchKind> Batcher<F> {
         let call = ScriptCall { script: F::script(form), is_known, keys: self.kind.keys(), args: &args };
         self.link.send(call, notifies_first, move |answer| match answer {
             Err(error) if is_known && script::unknown(&error) => {
-                batcher.transmit(batch, false, notifies_first)
+                batcher.transmit(batch, false, notifies_first);
             }
             Err(error) if batcher.link.repeats(&error) => batcher.put_back(batch, &error),
             answer => {

@@ -16,7 +16,7 @@ use ponos_store::transaction::Moment;
 use rusqlite::config::DbConfig;
 use rusqlite::{ErrorCode, OpenFlags, ffi};
 
-use crate::errors::{self, about, damaged, of_io, of_sqlite};
+use crate::errors::{self, damaged, from_io, from_sqlite, path_error};
 use crate::header::{APPLICATION_ID, FORMAT_VERSION, Header, LEAST_COOKIE, check_format};
 use crate::rows::{self, Rows};
 use crate::sibling::sibling;
@@ -73,8 +73,8 @@ impl Connection {
     fn new(path: &Path, guards: Arc<Guards>, clock: Arc<Clock>) -> Result<Self> {
         static OPENED: AtomicU64 = AtomicU64::new(0);
         let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
-        let opened = Sql::open(path, flags, &guards).map_err(|error| of_io(path, error))?;
-        let sql = opened.map_err(|error| of_sqlite(path, error))?;
+        let opened = Sql::open(path, flags, &guards).map_err(|error| from_io(path, error))?;
+        let sql = opened.map_err(|error| from_sqlite(path, error))?;
         let salt = OPENED.fetch_add(1, Ordering::Relaxed) << u32::BITS;
         let connection = Self { sql, guards, path: path.to_owned(), clock, salt };
         connection.with(|sql| {
@@ -101,9 +101,9 @@ impl Connection {
     ) -> Result<Self> {
         if rusqlite::version_number() < OLDEST_SQLITE {
             let what = format!("needs SQLite 3.51.3 or later, and this build has {}", rusqlite::version());
-            return Err(about(path, ErrorKind::Invalid, &what));
+            return Err(path_error(path, ErrorKind::Invalid, &what));
         }
-        let unusable = |error| of_io(path, error);
+        let unusable = |error| from_io(path, error);
         let size = guards.database.metadata().map_err(unusable)?.len();
         if is_first && size == 0 {
             // They are those of a deleted file, which other processes may still have open.
@@ -170,7 +170,7 @@ impl Connection {
             if error.sqlite_error_code() == Some(ErrorCode::SystemIoFailure) && is_over_quota {
                 return errors::over_quota(&self.path).with_maybe_applied(errors::may_follow_commit(&error));
             }
-            of_sqlite(&self.path, error)
+            from_sqlite(&self.path, error)
         });
         if !sql.is_autocommit() {
             drop(execute(sql, "ROLLBACK"));

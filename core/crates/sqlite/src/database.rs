@@ -18,7 +18,7 @@ use ponos_store::transaction::Moment;
 
 use crate::commits::Commits;
 use crate::connection::{self, Clock, Connection, execute};
-use crate::errors::{self, of_io};
+use crate::errors::{self, from_io};
 use crate::files::{self, Files};
 use crate::gathering::can_gather;
 use crate::lock_file::{LockFile, Notes, WriteLock};
@@ -87,7 +87,7 @@ impl Database {
         clock: Arc<Clock>,
         is_given_up: impl Fn() -> bool,
     ) -> Result<Self> {
-        let unusable = |error| of_io(path, error);
+        let unusable = |error| from_io(path, error);
         let guards = Guards::of(path, url.creates).map_err(unusable)?;
         header::check(path, &guards)?;
         let writer_locks = LockFile::open(path, &guards.database, subscriber.id()).map_err(unusable)?;
@@ -150,7 +150,7 @@ impl Database {
     /// Waits for the write lock, then asks for commands, and commits the first of them. Returns their answers: fewer than the commands if
     /// its time is over, and none while another program has a transaction open, or if the file was restored or has gone.
     pub fn commit<'c>(&mut self, commands: impl FnOnce() -> Vec<&'c Command>) -> Vec<Result<Answer>> {
-        let write_lock = self.writer_locks.take().map_err(|error| of_io(self.path(), error));
+        let write_lock = self.writer_locks.take().map_err(|error| from_io(self.path(), error));
         self.commit_and_deliver(write_lock, &commands())
     }
 

@@ -10,12 +10,12 @@ use crate::sibling::sibling;
 use crate::system::disk;
 
 /// An error about the file. `what` continues a sentence that begins with its path.
-pub(crate) fn about(path: &Path, kind: ErrorKind, what: &str) -> Error {
+pub(crate) fn path_error(path: &Path, kind: ErrorKind, what: &str) -> Error {
     Error::new(kind, format!("the file {path:?} {what}"))
 }
 
 pub(crate) fn full(path: &Path) -> Error {
-    about(
+    path_error(
         path,
         ErrorKind::Limited,
         "is on a full disk: free some space, or let the workers finish their tasks",
@@ -23,7 +23,7 @@ pub(crate) fn full(path: &Path) -> Error {
 }
 
 pub(crate) fn over_quota(path: &Path) -> Error {
-    about(
+    path_error(
         path,
         ErrorKind::Limited,
         "cannot grow, because this user's disk quota is full: free some space, or raise the quota",
@@ -36,7 +36,7 @@ pub(crate) fn may_follow_commit(error: &rusqlite::Error) -> bool {
 }
 
 pub(crate) fn damaged(path: &Path, why: &str) -> Error {
-    about(
+    path_error(
         path,
         ErrorKind::Internal,
         &format!("is damaged ({why}): restore it from a backup, without its old -wal and -shm"),
@@ -47,12 +47,12 @@ pub(crate) fn is_busy(error: &rusqlite::Error) -> bool {
     error.sqlite_error_code() == Some(ErrorCode::DatabaseBusy)
 }
 
-pub(crate) fn of_sqlite(path: &Path, error: rusqlite::Error) -> Error {
+pub(crate) fn from_sqlite(path: &Path, error: rusqlite::Error) -> Error {
     let Some(code) = error.sqlite_error() else { return damaged(path, &error.to_string()) };
     match code.code {
         ErrorCode::DiskFull => full(path),
         _ if code.extended_code.get() == ffi::SQLITE_IOERR_SHMSIZE => full(path).with_maybe_applied(true),
-        ErrorCode::Unknown if error.to_string().starts_with("no such table") => about(
+        ErrorCode::Unknown if error.to_string().starts_with("no such table") => path_error(
             path,
             ErrorKind::Unavailable,
             &format!("has lost tables of ponos ({error}): restore it, or delete it to begin afresh"),
@@ -62,16 +62,16 @@ pub(crate) fn of_sqlite(path: &Path, error: rusqlite::Error) -> Error {
         }
         ErrorCode::DatabaseBusy => locked(path, None, None).with_code(ponos_model::error::ErrorCode::Locked),
         ErrorCode::CannotOpen | ErrorCode::ReadOnly | ErrorCode::PermissionDenied => forbidden(path, &error),
-        _ => about(path, ErrorKind::Unavailable, &format!("cannot be used: {error}")).with_source(error),
+        _ => path_error(path, ErrorKind::Unavailable, &format!("cannot be used: {error}")).with_source(error),
     }
 }
 
-pub(crate) fn of_io(path: &Path, error: io::Error) -> Error {
+pub(crate) fn from_io(path: &Path, error: io::Error) -> Error {
     match error.kind() {
         io::ErrorKind::StorageFull => full(path),
         io::ErrorKind::QuotaExceeded => over_quota(path),
         io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem => forbidden(path, &error),
-        _ => about(path, ErrorKind::Unavailable, &format!("cannot be used: {error}")).with_source(error),
+        _ => path_error(path, ErrorKind::Unavailable, &format!("cannot be used: {error}")).with_source(error),
     }
 }
 
@@ -82,7 +82,7 @@ fn forbidden(path: &Path, error: &dyn std::fmt::Display) -> Error {
     let what = format!(
         "cannot be written ({error}): this user has to write the database, its -lock, -shm and -wal, and their folder"
     );
-    about(at_fault.as_deref().unwrap_or(path), ErrorKind::Invalid, &what)
+    path_error(at_fault.as_deref().unwrap_or(path), ErrorKind::Invalid, &what)
 }
 
 /// The error of a call that has waited too long. `write_lock` is the process that has the write lock, and `writer` one that has a transaction open.
@@ -101,5 +101,5 @@ pub(crate) fn locked(path: &Path, write_lock: Option<u32>, writer: Option<u32>) 
         }
         _ => "takes no writes in time: another program has a transaction open on it, or its disk is slow".to_owned(),
     };
-    about(path, ErrorKind::Unavailable, &what)
+    path_error(path, ErrorKind::Unavailable, &what)
 }

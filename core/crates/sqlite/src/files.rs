@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use ponos_model::error::{ErrorCode, ErrorKind, Result};
 
-use crate::errors::{about, of_io};
+use crate::errors::{from_io, path_error};
 use crate::header::Header;
 use crate::sibling::sibling;
 use crate::system::Guards;
@@ -22,7 +22,7 @@ pub(crate) fn check_not_replaced(file: &Path, inode: u64) -> Result<u64> {
     let found = file_info(file).ok().filter(|found| found.inode == inode);
     let what =
         "was deleted, moved or replaced while in use: put it back, or start a program that creates a new one";
-    found.map(|found| found.bytes).ok_or_else(|| about(file, ErrorKind::Unavailable, what))
+    found.map(|found| found.bytes).ok_or_else(|| path_error(file, ErrorKind::Unavailable, what))
 }
 
 /// Refuses a log that was cut short. SQLite would write behind the hole, and move its zeros into the database.
@@ -30,7 +30,7 @@ pub(crate) fn check_log(path: &Path, guards: &Guards) -> Result<()> {
     let log = sibling(path, "wal");
     if guards.is_log_cut(&log) {
         return Err(
-            about(&log, ErrorKind::Unavailable, "was emptied while in use").with_code(ErrorCode::Outage)
+            path_error(&log, ErrorKind::Unavailable, "was emptied while in use").with_code(ErrorCode::Outage)
         );
     }
     Ok(())
@@ -40,10 +40,10 @@ impl Files {
     pub(crate) fn new(path: &Path, guards: &Guards) -> Result<Self> {
         let mut inodes = vec![(path.to_owned(), guards.inode)];
         for file in ["shm", "lock", "wal"].map(|suffix| sibling(path, suffix)) {
-            let inode = file_info(&file).map_err(|error| of_io(&file, error))?.inode;
+            let inode = file_info(&file).map_err(|error| from_io(&file, error))?.inode;
             inodes.push((file, inode));
         }
-        let header = Header::read(&guards.database).map_err(|error| of_io(path, error))?;
+        let header = Header::read(&guards.database).map_err(|error| from_io(path, error))?;
         Ok(Self { inodes, cookie: header.cookie() })
     }
 
@@ -64,7 +64,7 @@ impl Files {
         let log_bytes =
             self.inodes.iter().try_fold(0, |_, (file, inode)| check_not_replaced(file, *inode))?;
         if self.is_overwritten(guards) {
-            return Err(about(
+            return Err(path_error(
                 &self.inodes[0].0,
                 ErrorKind::Unavailable,
                 "was overwritten or emptied while in use",

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use ponos_model::error::{ErrorCode, ErrorKind, Result};
 use ponos_store::records::u32_at;
 
-use crate::errors::{about, of_io};
+use crate::errors::{from_io, path_error};
 use crate::lock_file::Notes;
 use crate::sibling::sibling;
 use crate::system::{Guards, disk};
@@ -57,7 +57,7 @@ pub(crate) fn check_format(path: &Path, format: u32) -> Result<()> {
         let what = format!(
             "has format {format}, and ponos {release} reads up to format {FORMAT_VERSION}: upgrade ponos, unless another program has set its user_version"
         );
-        return Err(about(path, ErrorKind::Invalid, &what));
+        return Err(path_error(path, ErrorKind::Invalid, &what));
     }
     Ok(())
 }
@@ -67,7 +67,7 @@ pub(crate) fn check(path: &Path, guards: &Arc<Guards>) -> Result<()> {
     if guards.database.metadata().is_ok_and(|file| file.len() == 0) && !guards.is_in_use() {
         return Ok(());
     }
-    let header = Header::read(&guards.database).map_err(|error| of_io(path, error))?;
+    let header = Header::read(&guards.database).map_err(|error| from_io(path, error))?;
     let is_sqlite = header.0.starts_with(b"SQLite format 3");
     if header.application() == APPLICATION_ID
         || guards.is_in_use()
@@ -84,7 +84,7 @@ pub(crate) fn check(path: &Path, guards: &Arc<Guards>) -> Result<()> {
     } else {
         "is not a SQLite database, or its beginning is damaged: name another file"
     };
-    Err(about(path, ErrorKind::Invalid, what))
+    Err(path_error(path, ErrorKind::Invalid, what))
 }
 
 fn has_own_table(file: &File) -> bool {
@@ -105,5 +105,5 @@ fn check_siblings(path: &Path, guards: &Guards, header: &Header) -> Result<()> {
     } else {
         return Ok(());
     };
-    Err(about(path, ErrorKind::Invalid, what).with_code(ErrorCode::Outage))
+    Err(path_error(path, ErrorKind::Invalid, what).with_code(ErrorCode::Outage))
 }

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError, Weak};
 use ponos_base::url::SqliteUrl;
 use ponos_model::error::{Error, ErrorKind, Result};
 
-use crate::errors::{about, of_io};
+use crate::errors::{from_io, path_error};
 use crate::system::{disk, fork};
 
 /// The absolute path of a URL's file, without links.
@@ -16,10 +16,10 @@ pub(crate) fn resolve(url: &SqliteUrl) -> Result<PathBuf> {
         Some((rest, home)) => home.join(rest),
         None => disk::path_of_url(&url.path).to_owned(),
     };
-    let path = std::path::absolute(&written).map_err(|error| of_io(&written, error))?;
+    let path = std::path::absolute(&written).map_err(|error| from_io(&written, error))?;
     // On Windows a share shows in the name, and a look at one that is down takes long.
     refuse_remote(&path, &path)?;
-    let refused = |what: &str| about(&path, ErrorKind::Invalid, what);
+    let refused = |what: &str| path_error(&path, ErrorKind::Invalid, what);
     if url.path.ends_with(is_separator) || path.metadata().is_ok_and(|found| !found.is_file()) {
         return Err(refused("is a folder or a device: name a file, as in sqlite://data/ponos.db"));
     }
@@ -79,5 +79,5 @@ fn refuse_remote(path: &Path, existing: &Path) -> Result<()> {
     let what = format!(
         "is on a network or shared file system ({kind}), where SQLite loses data: use a local disk or a volume, or redis://"
     );
-    Err(about(path, ErrorKind::Invalid, &what))
+    Err(path_error(path, ErrorKind::Invalid, &what))
 }

@@ -10,7 +10,7 @@ use ponos_model::error::Result;
 use ponos_store::rows::{Buffer, NO_END, Range, Snapshot, Table, Visitor};
 use rusqlite::{Connection, OptionalExtension, Row, params};
 
-use crate::errors::of_sqlite;
+use crate::errors::from_sqlite;
 
 pub(crate) const SCHEMA: &str = "
     CREATE TABLE rows (tbl INTEGER NOT NULL, key BLOB NOT NULL, value BLOB, PRIMARY KEY (tbl, key)) WITHOUT ROWID;
@@ -102,17 +102,17 @@ impl Snapshot for Rows<'_> {
                 .optional()?
                 .transpose()
         };
-        read().map_err(|error| of_sqlite(self.path, error))
+        read().map_err(|error| from_sqlite(self.path, error))
     }
 
     fn scan(&self, table: Table, range: Range<'_>, visit: Visitor<'_>) -> Result<()> {
-        self.visit_range(table.0 as i64, range, visit).map_err(|error| of_sqlite(self.path, error))
+        self.visit_range(table.0 as i64, range, visit).map_err(|error| from_sqlite(self.path, error))
     }
 
     fn count(&self, table: Table, range: Range<'_>) -> Result<usize> {
         let bounds = params![table.0 as i64, range.from, range.end.unwrap_or(NO_END)];
         let count =
             self.sql.prepare_cached(COUNT).and_then(|mut count| count.query_row(bounds, |row| row.get(0)));
-        count.map(|count: i64| count as usize).map_err(|error| of_sqlite(self.path, error))
+        count.map(|count: i64| count as usize).map_err(|error| from_sqlite(self.path, error))
     }
 }

@@ -18,7 +18,7 @@ use tokio::sync::{mpsc, oneshot, watch};
 
 use crate::connection::{Connection, free_space};
 use crate::database::without_panic;
-use crate::errors::{locked, of_io};
+use crate::errors::{from_io, locked};
 use crate::lock_file::LockFile;
 use crate::system::{Alarm, fork};
 use crate::writer::{Job, Queue, Shared};
@@ -60,7 +60,7 @@ impl Sqlite {
     /// As [`Database::open`](crate::Database::open); `Unavailable` if another process holds the file for that long.
     pub async fn open(url: &SqliteUrl, timeout: Duration, hub: Arc<Hub>) -> Result<Self> {
         let path = path::resolve(url)?;
-        let alarm = Alarm::new().map_err(|error| of_io(&path, error))?;
+        let alarm = Alarm::new().map_err(|error| from_io(&path, error))?;
         let (reads, waiting_reads) = mpsc::channel(READS);
         let (running, is_running) = watch::channel(());
         let shared = Arc::new(Shared {

@@ -71,7 +71,7 @@ impl Job {
 
     /// Waits until each branch stands at a call, so that none goes on while another compensates. Then it cancels the children.
     async fn decide_cancel(&self) -> Result<()> {
-        let _work = self.work(CANCEL_SIGNAL)?;
+        let _no_suspension = self.work(CANCEL_SIGNAL)?;
         let mut quiet_ms = 0;
         // The call may be inside a function of `once`, which cannot end without it.
         for _ in 0..RUNNING_BRANCH_MS / TICK_MS {

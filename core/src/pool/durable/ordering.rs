@@ -125,7 +125,7 @@ impl Job {
     /// code has changed.
     #[boxed]
     async fn until_cancelled_again(&self, name: &str, open_ms: u64) -> Result<()> {
-        let _work = self.work(name)?;
+        let _no_suspension = self.work(name)?;
         let mut waited_ms = 0;
         while waited_ms < open_ms + PASS_OVER_MS {
             let ends = self.run.journal().replay.ends();
@@ -162,7 +162,7 @@ impl Job {
             }
             // A wait whose outcome was there has written nothing.
             if stored.is_ok() && self.has_unstored_effects() {
-                let _work = self.work(name)?;
+                let _no_suspension = self.work(name)?;
                 self.store_events().await?;
             }
             match stored {
@@ -177,7 +177,7 @@ impl Job {
     /// To be called before the run does something new.
     pub(super) async fn let_enqueues_catch_up(&self) {
         if self.run.journal().replay.expects_enqueue() {
-            let _work = self.work("");
+            let _no_suspension = self.work("");
             tokio::select! {
                 biased;
                 () = async { tick().await; self.let_language_run().await } => {}
@@ -241,7 +241,7 @@ impl Job {
     }
 
     async fn deliver(&self, call: CallId) {
-        self.until_placed().await;
+        self.until_permit().await;
         let delivery = {
             let mut journal = self.run.journal();
             // An earlier outcome may have come meanwhile, or the handler has cancelled the call.

@@ -28,9 +28,9 @@ impl Job {
     }
 
     /// Returns when the handler has its permit, or has to stop.
-    pub(super) async fn until_placed(&self) {
+    pub(super) async fn until_permit(&self) {
         loop {
-            let placed = self.run.durable.wakers.placed.notified();
+            let has_permit = self.run.durable.wakers.has_permit.notified();
             {
                 let mut journal = self.run.journal();
                 if !journal.has_lent_permit {
@@ -41,7 +41,7 @@ impl Job {
             self.run.durable.wakers.permit.notify_one();
             tokio::select! {
                 biased;
-                () = placed => {}
+                () = has_permit => {}
                 () = self.cancelled() => return,
             }
         }
@@ -75,7 +75,7 @@ impl Job {
             }
             drop(capacity);
             run.journal().has_lent_permit = false;
-            run.durable.wakers.placed.notify_waiters();
+            run.durable.wakers.has_permit.notify_waiters();
         }
     }
 

@@ -198,7 +198,9 @@ impl Job {
         let Record { name, mut new, replaces, .. } = record;
         let kind = new.checkpoint.kind;
         let work = self.work(&name)?;
-        if new.checkpoint.is_pending() && !self.insist(|| self.runner.pool.shared.may_upgrade()).await? {
+        if new.checkpoint.is_pending()
+            && !self.retry_outages(|| self.runner.pool.shared.may_upgrade()).await?
+        {
             return Err(self.wait_for_upgrade());
         }
         // The result of a function does not wait, because its caller may be cancelled meanwhile.

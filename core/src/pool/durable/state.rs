@@ -123,7 +123,7 @@ pub(super) struct Wakers {
     /// Its handler may need its permit again, or not any more.
     pub(super) permit: Notify,
     /// It has its permit again.
-    pub(super) placed: Notify,
+    pub(super) has_permit: Notify,
     /// Its claim ends before its handler does.
     pub(super) release: Notify,
     /// This worker has claimed its task again.

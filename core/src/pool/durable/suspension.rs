@@ -151,7 +151,10 @@ impl Job {
     }
 
     /// Makes a read again until it succeeds, or the run is over. A handler would take an error for a failure of its own work.
-    pub(crate) async fn insist<T, F: Future<Output = Result<T>>>(&self, read: impl Fn() -> F) -> Result<T> {
+    pub(crate) async fn retry_outages<T, F: Future<Output = Result<T>>>(
+        &self,
+        read: impl Fn() -> F,
+    ) -> Result<T> {
         let mut failures = 0;
         loop {
             match read().await {
@@ -168,7 +171,7 @@ impl Job {
     /// Reads the checkpoints that have got their outcomes from outside.
     #[boxed]
     pub(super) async fn refresh(&self) -> Result<()> {
-        self.insist(|| self.runner.read_updates(&self.run)).await?;
+        self.retry_outages(|| self.runner.read_updates(&self.run)).await?;
         self.run.durable.wakers.outcomes.notify_waiters();
         Ok(())
     }

@@ -1,6 +1,11 @@
-//! A worker's scheduler: one loop that reports the ends of tasks and claims the next ones, in one call at a time.
+//! The claim loop of a worker. It sends one request at a time to the engine:
 //!
-//! It claims only what it can start at once. It syncs when a handler returns, a notice arrives or a timer is due; it never polls.
+//! - A *sync* reports the outcomes of finished runs (their *ends*), fires due timers, and claims as many tasks as can start at once.
+//! - A *sweep* deletes tasks that are past their retention.
+//!
+//! The loop syncs when a handler returns, a notice arrives or a timer is due; it never polls. One worker of the pool, the *timekeeper*,
+//! syncs for timers, and the others do so only when it is late. Syncs are numbered, so that a lost reply is noticed. On Postgres the
+//! engine may also *push* claims without a request. A push takes the next number, as a sync would.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,18 +28,18 @@ use super::runner::{Runner, State};
 use crate::pool::shared::{accepted, fenced};
 
 /// The first and the longest pause after a call that has failed, in milliseconds.
-const BACKOFF: (u64, u64) = (20, 1_000);
+const BACKOFF_RANGE_MS: (u64, u64) = (20, 1_000);
 
 /// How long a worker leaves a timer to the timekeeper.
-const SECOND_IN_LINE: Duration = Duration::from_millis(350);
+const TIMEKEEPER_HEAD_START: Duration = Duration::from_millis(350);
 
-/// About the most bytes of the ends in one call.
-const END_BYTES: usize = 1 << 20;
-/// From this size on, the body of a task counts for that.
+/// A soft limit on the bytes of results in one sync.
+const MAX_END_BYTES: usize = 1 << 20;
+/// Bodies of at least this size count towards [`MAX_END_BYTES`], because the engine copies them to the archive.
 pub(crate) const LARGE_BODY_BYTES: usize = 4 << 10;
 
-/// Where commits are scarce, how long a worker waits for more ends after it has started several tasks.
-const GATHERING: Duration = Duration::from_millis(2);
+/// On an engine with expensive commits: how long a worker that has started several tasks collects their ends for one sync.
+const END_BATCH_WAIT: Duration = Duration::from_millis(2);
 
 /// What the scheduler does next.
 enum Next {
@@ -52,7 +57,7 @@ enum Call {
 
 /// Exponential backoff with jitter, after `failures` failed calls in a row.
 pub(crate) fn backoff(failures: u32) -> Duration {
-    time::jitter(Duration::from_millis(doubled(BACKOFF.0, BACKOFF.1, failures)))
+    time::jitter(Duration::from_millis(doubled(BACKOFF_RANGE_MS.0, BACKOFF_RANGE_MS.1, failures)))
 }
 
 async fn pause(failures: u32) {
@@ -164,14 +169,15 @@ impl Runner {
                 let state = &mut *self.state.lock();
                 if state.standby.take_if(|standby| *standby == until).is_some() {
                     self.tasks.spawn(self.clone().step_in());
-                } else if state.due <= state.session.sweep && !state.share.is_end_of_batch_wait(until) {
+                } else if state.due <= state.session.next_sweep_at && !state.share.is_end_of_batch_wait(until) {
                     self.follow_timer(state);
                 }
             }
         }
     }
 
-    /// A part that a grant blocks has timers all the time. So only its timekeeper syncs for them, and other workers first look.
+    /// Acts on a due timer. In a pool with parts, a limit keeps timers due all the time. So there only the timekeeper syncs at once, and
+    /// the other workers first read the header to see whether it is late.
     fn follow_timer(self: &Arc<Self>, state: &mut State) {
         if self.supervisor.sharing.is_none() || state.session.last.keeps_time {
             state.must_sync = true;
@@ -193,7 +199,8 @@ impl Runner {
         }
     }
 
-    /// Syncs if a task is still ready when its standby is over. Nearly always none is, and to look costs far less than a sync.
+    /// This worker was the standby for a task that another one was woken for. It syncs if that task is still ready. Nearly always it
+    /// is not, and a read costs far less than a sync.
     async fn step_in(self: Arc<Self>) {
         let turns = keys::turns(&keys::group_queues(&self.options.group));
         let first = self.pool.shared.read(|| self.link.range(&turns, &turns, 1)).await;
@@ -210,6 +217,7 @@ impl Runner {
         Ok(())
     }
 
+    /// Decides between a sync, a sweep and a wait.
     fn next(self: &Arc<Self>) -> Next {
         let (state, now) = (&mut *self.state.lock(), self.pool.shared.engine.now());
         self.take_pushes(state);
@@ -220,19 +228,20 @@ impl Runner {
         if let Some(until) = state.share.awaits_batch(state.open) {
             return Next::Wait(Some(until));
         }
-        let is_called = self.has_turn(state);
+        let may_claim_now = self.has_turn(state);
         let must_sync =
-            is_called || state.must_sync || !state.ends.is_empty() || session.number != session.confirmed;
+            may_claim_now || state.must_sync || !state.ends.is_empty() || session.number != session.confirmed;
         if let Some(until) = session
             .gathers_until
-            .filter(|until| must_sync && !is_called && state.open > 0 && time::now() < *until)
+            .filter(|until| must_sync && !may_claim_now && state.open > 0 && time::now() < *until)
         {
             return Next::Wait(Some(until));
         }
-        let has_turn = session.swept_after != session.confirmed || !(must_sync || state.due <= now);
-        if session.sweep <= now && has_turn && !state.is_closing {
+        // Never sweep twice in a row while a sync is due.
+        let may_sweep = session.swept_after != session.confirmed || !(must_sync || state.due <= now);
+        if session.next_sweep_at <= now && may_sweep && !state.is_closing {
             state.session.swept_after = session.confirmed;
-            return if must_sync && self.are_commits_scarce() {
+            return if must_sync && self.prefers_large_batches() {
                 Next::Call(Call::SweepAndSync(self.request(state)))
             } else {
                 Next::Call(Call::Sweep)
@@ -247,10 +256,10 @@ impl Runner {
         }
         let at =
             |time: u64| (time < NEVER).then(|| time::now() + Duration::from_millis(time.saturating_sub(now)));
-        let lag = if session.last.keeps_time { Duration::ZERO } else { SECOND_IN_LINE };
+        let lag = if session.last.keeps_time { Duration::ZERO } else { TIMEKEEPER_HEAD_START };
         // Each worker has its own lag, so that the first one to step in spares the others a call.
         let lag = lag + lag * (session.me % 16) as u32 / 32;
-        let due = state.due.saturating_add(time::whole_ms(lag)).min(session.sweep);
+        let due = state.due.saturating_add(time::whole_ms(lag)).min(session.next_sweep_at);
         if due <= now && session.last.keeps_time {
             return Next::Call(Call::Sync(self.request(state)));
         }
@@ -259,7 +268,8 @@ impl Runner {
         self.rest(at(due).into_iter().chain(state.standby).min())
     }
 
-    fn are_commits_scarce(&self) -> bool {
+    /// Engines with expensive commits take more tasks in one sync.
+    fn prefers_large_batches(&self) -> bool {
         self.link.tasks_per_sync() > TASKS_PER_SYNC
     }
 
@@ -273,6 +283,7 @@ impl Runner {
         self.lease.holds() && !state.is_closing && !state.is_stalled
     }
 
+    /// Builds the next sync.
     fn request(&self, state: &mut State) -> Sync {
         (state.must_sync, state.standby, state.due) = (false, None, NEVER);
         state.is_listed_idle = false;
@@ -281,7 +292,7 @@ impl Runner {
         let running = self.runtime.with(|calls| calls.admitted());
         let mut bytes = 0;
         let ends = state.ends.iter().take(self.link.tasks_per_sync()).take_while(|end| {
-            let fits = bytes < END_BYTES;
+            let fits = bytes < MAX_END_BYTES;
             bytes += end.value.len() + state.session.large_bodies.get(&end.claim.fence).unwrap_or(&0);
             fits
         });
@@ -311,11 +322,11 @@ impl Runner {
         let reply = self.apply_once(Command::Sync(sync)).await;
         let state = &mut *self.state.lock();
         self.take_pushes(state);
-        let has_crossed_push = state.session.confirmed >= number;
+        let has_push_taken_number = state.session.confirmed >= number;
         state.must_sync |= reply.is_err();
         match reply {
-            // The engine has given this number twice, so it has lost the push.
-            Ok(Reply::Synced(_)) if has_crossed_push => return Err(fenced()),
+            // A push and this sync have the same number, so the engine has lost the push, and with it those claims.
+            Ok(Reply::Synced(_)) if has_push_taken_number => return Err(fenced()),
             Ok(Reply::Synced(mut synced)) => {
                 // A recovery returns one page of claims, whose size depends on the engine and its release.
                 let last = synced
@@ -332,12 +343,12 @@ impl Runner {
                 self.accept(state, number, synced);
                 self.count_starts(state, capacity, starts);
             }
-            // The sync was applied behind a push, and its reply was pushed too.
+            // A push has overtaken the sync, so its reply was pushed too, and has arrived.
             Ok(Reply::Done(())) if state.session.confirmed > number => {}
             Ok(Reply::Done(())) => state.session.recover_lost_pushes(),
             Ok(_) => return Err(Error::internal("the engine has not synced")),
             Err(error) if error.kind() == ErrorKind::Conflict => {
-                if !has_crossed_push {
+                if !has_push_taken_number {
                     state.session.recover_lost_pushes();
                 }
                 return Ok(());
@@ -377,7 +388,8 @@ impl Runner {
         session.number = number;
         session.confirmed = number;
         session.signalled = session.signalled.max(synced.signalled);
-        session.gathers_until = (is_batch && self.are_commits_scarce()).then(|| time::now() + GATHERING);
+        session.gathers_until =
+            (is_batch && self.prefers_large_batches()).then(|| time::now() + END_BATCH_WAIT);
         let routed = session.last.routed;
         self.do_chores(state, &mut synced, routed);
         let before = std::mem::replace(&mut state.session.last, synced);

@@ -33,7 +33,7 @@ pub(super) struct Session {
     /// Its member record, as it was stored last.
     pub(super) member: records::Member,
     /// When it next sweeps, by the engine's clock.
-    pub(super) sweep: u64,
+    pub(super) next_sweep_at: u64,
     /// The first sweep also stores its retention.
     pub(super) has_swept: bool,
     /// Whether its sweeps have to find the dead letters of older workers.

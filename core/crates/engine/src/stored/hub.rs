@@ -42,7 +42,7 @@ impl Listener {
     fn notify(&self, event: &Event) -> Option<()> {
         match (self, event) {
             (Self::Map(subscriber), Event::Changed(batch)) => {
-                subscriber.upgrade()?.batch(batch, Source::Push)
+                subscriber.upgrade()?.batch(batch, Source::Push);
             }
             (Self::Map(subscriber), Event::Reached(position)) => subscriber.upgrade()?.reached(*position),
             (Self::Stream { subscriber, .. }, Event::Grown(last)) => subscriber.upgrade()?.grown(*last),
@@ -56,7 +56,7 @@ impl Listener {
             (Self::Stream { subscriber, .. }, Event::Due(due)) => subscriber.upgrade()?.delayed(*due),
             (Self::Stream { subscriber, .. }, Event::Removed(id)) => subscriber.upgrade()?.removed(*id),
             (Self::Stream { subscriber, .. }, Event::Group(name)) => {
-                subscriber.upgrade()?.group_changed(name)
+                subscriber.upgrade()?.group_changed(name);
             }
             (Self::Stream { subscriber, .. }, Event::Taken(taken)) => subscriber.upgrade()?.taken(taken),
             (Self::Pool { subscriber, topics }, Event::Pool(notice))

@@ -1,8 +1,8 @@
-//! Sets of event numbers as runs: what a consumer holds is mostly one stretch after the other.
+//! The events in flight at one consumer. Their numbers are mostly consecutive, so they are stored as ranges.
 
 use std::collections::BTreeMap;
 
-/// What is known of each number of a run.
+/// The delivery state of each event of a range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub struct InFlight {
     /// How often it has been delivered, this time included.

@@ -24,7 +24,7 @@ use super::Store;
 use super::invocation::{Calls, Command, Invocation, Native};
 
 /// How many commands of a handler run at once on a peer. Others wait for one of them to end.
-pub(super) const RUNNING: usize = 64;
+pub(super) const DEFAULT_CONCURRENCY: usize = 64;
 
 /// How a command is run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -132,7 +132,7 @@ impl Store {
             let ending = handler(command);
             async move { ending.await.map(Into::into).map_err(|error| error.to_string()) }.boxed()
         };
-        let calls = Runtime::new(Host::Rust, RUNNING, Lease::new(None));
+        let calls = Runtime::new(Host::Rust, DEFAULT_CONCURRENCY, Lease::new(None));
         self.add_handler(name, Handler { native: Some(Arc::new(call)), calls })
             .map_err(|error| error.at("store.register", self.name()))
     }

@@ -1,4 +1,4 @@
-//! Commands whose handlers are of another language.
+//! Registers command handlers that are written in another language. Its binding fetches the calls from [`Registered`], and runs them.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use ponos_model::error::{Error, Result};
 use ponos_ring_model::commands::stateful::Mode;
 
 use super::Store;
-use super::command::{Handler, RUNNING};
+use super::command::{DEFAULT_CONCURRENCY, Handler};
 use super::invocation::{Calls, Invocation};
 use super::process::Function;
 
@@ -24,29 +24,35 @@ pub struct Registered {
 }
 
 impl Store {
-    /// As [`Store::register`], or with a mode as [`Store::define`], for handlers that the caller runs. `most` of them run at once.
+    /// Registers such handlers under these names. With a `mode` they have state, as in [`Store::define`]; without, they are as in
+    /// [`Store::register`].
     ///
     /// # Errors
-    /// `Invalid` also without a name, or for a concurrency out of its limits.
+    /// `Invalid` if `names` is empty, or for a concurrency out of its limits.
     #[doc(hidden)]
     #[boxed]
     pub async fn host(
         &self,
         names: Vec<String>,
         mode: Option<Mode>,
-        most: Option<usize>,
+        concurrency: Option<usize>,
     ) -> Result<Registered> {
         let operation = if mode.is_some() { "store.define" } else { "store.register" };
-        self.add_hosted(names, mode, most).map_err(|error| error.at(operation, self.name()))
+        self.add_hosted(names, mode, concurrency).map_err(|error| error.at(operation, self.name()))
     }
 
-    fn add_hosted(&self, names: Vec<String>, mode: Option<Mode>, most: Option<usize>) -> Result<Registered> {
-        let most = most.unwrap_or(RUNNING);
+    fn add_hosted(
+        &self,
+        names: Vec<String>,
+        mode: Option<Mode>,
+        concurrency: Option<usize>,
+    ) -> Result<Registered> {
+        let concurrency = concurrency.unwrap_or(DEFAULT_CONCURRENCY);
         if names.is_empty() {
             return Err(Error::invalid("register a handler for some command"));
         }
-        check_concurrency(most)?;
-        let calls = Runtime::new(Host::Foreign, most, Lease::new(None));
+        check_concurrency(concurrency)?;
+        let calls = Runtime::new(Host::Foreign, concurrency, Lease::new(None));
         let driver = Tasks::new().ok_or_else(super::closed)?;
         let registered = Registered { store: self.clone(), names, calls: calls.clone(), driver };
         registered.names.iter().try_for_each(|name| match mode {

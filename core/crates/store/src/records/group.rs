@@ -133,7 +133,7 @@ pub fn encode_part(group: &Group, part: Part, version: [u8; 8]) -> Option<Vec<u8
     let mut out = version.to_vec();
     match part {
         Part::Partition(partition) => {
-            write_partition(group.partitions().get(usize::from(partition))?, &mut out)
+            write_partition(group.partitions().get(usize::from(partition))?, &mut out);
         }
         Part::Member(consumer) => write_member(group.members().get(&consumer)?, &mut out),
     }

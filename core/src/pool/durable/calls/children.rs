@@ -222,12 +222,12 @@ impl Job {
             return Ok(());
         };
         let child = &pending.checkpoint.child;
-        let _work = self.work(name)?;
+        let _no_suspension = self.work(name)?;
         let shared = &self.runner.pool.shared;
         let ownership = [keys::parts(&self.run.task).then(part::CHILD).then(name)];
         let parents = keys::parents(child);
-        let is_own = self.insist(|| shared.get(&ownership)).await?.iter().any(Option::is_some);
-        if !is_own || self.insist(|| shared.range(&parents, &parents, 2)).await?.len() > 1 {
+        let is_own = self.retry_outages(|| shared.get(&ownership)).await?.iter().any(Option::is_some);
+        if !is_own || self.retry_outages(|| shared.range(&parents, &parents, 2)).await?.len() > 1 {
             return Ok(());
         }
         match self.write(Command::Cancel(child.clone()), None, |_, _| {}).await {
@@ -275,7 +275,7 @@ impl Job {
         if own_id.is_none() && self.run.journal().replay.has_enqueued_in_earlier_work(fingerprint) {
             self.warn_of_repeated_enqueue(kind);
         }
-        let _work = self.work("")?;
+        let _no_suspension = self.work("")?;
         self.run.journal().go_past_failures(kind);
         // The task may depend on what the handler has got. Earlier calls of this kind can wait for the next checkpoint.
         if self.run.journal().replay.has_unstored_delivery() {

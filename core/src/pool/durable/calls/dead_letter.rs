@@ -26,11 +26,11 @@ impl Job {
                 .dead_letter()
                 .ok_or_else(|| Error::invalid("only a task of on_dead has a dead letter"))?;
             let key = [keys::parts(&self.run.task).then(part::DEAD_LETTER)];
-            let stored = self.insist(|| pool.shared.get(&key)).await?.pop().flatten();
+            let stored = self.retry_outages(|| pool.shared.get(&key)).await?.pop().flatten();
             let DeadLetter { head, error } =
                 stored.and_then(DeadLetter::decode).ok_or_else(|| unreadable(&id))?;
             let dead = records::Task::decode(id.clone(), head).ok_or_else(|| unreadable(&id))?;
-            let mut infos = self.insist(|| pool.shared.infos(std::slice::from_ref(&dead))).await?;
+            let mut infos = self.retry_outages(|| pool.shared.infos(std::slice::from_ref(&dead))).await?;
             let error = (!error.is_empty()).then(|| String::from_utf8_lossy(&error).into_owned());
             Ok((
                 pool.handle(id),

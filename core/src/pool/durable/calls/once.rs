@@ -81,7 +81,7 @@ impl Function<'_> {
     fn fail_at_once(self) {
         let Self { job, name } = self;
         std::mem::forget(self);
-        if let Some((call, _work, _)) = job.take_function(name).filter(|_| job.records_errors()) {
+        if let Some((call, _no_suspension, _)) = job.take_function(name).filter(|_| job.records_errors()) {
             call.end_at_once(error_end(CallEnd::Error, "", Bytes::new()));
         }
         job.run.journal().free(name);
@@ -297,10 +297,10 @@ impl Job {
             }
             None => self.check_total_size(name, 0)?,
         }
-        let placing = self.work(name)?;
-        self.until_placed().await;
-        drop(placing);
-        let _work = self.begin_step(name).await?;
+        let waiting_for_permit = self.work(name)?;
+        self.until_permit().await;
+        drop(waiting_for_permit);
+        let _no_suspension = self.begin_step(name).await?;
         let mut journal = self.run.journal();
         journal.go_on();
         journal.replay.go_live();

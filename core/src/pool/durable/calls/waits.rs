@@ -41,7 +41,8 @@ impl Job {
     #[boxed]
     pub async fn sleep(&self, name: &str, time: Duration) -> Result<()> {
         let slept = async {
-            let stored = self.reach_pending(name, self.new_wait(CheckpointKind::Sleep, Some(time))).await?;
+            let stored =
+                self.get_or_store_wait(name, self.new_wait(CheckpointKind::Sleep, Some(time))).await?;
             self.until(&Wait::new(Vec::new(), stored.checkpoint.due)).await.map(|()| stored)
         };
         self.in_order(name, slept).await.map(drop).map_err(|error| error.at("job.sleep", self.kind()))
@@ -54,7 +55,8 @@ impl Job {
     #[boxed]
     pub async fn wait(&self, name: &str, timeout: Option<Duration>) -> Result<Option<Bytes>> {
         let signalled = async {
-            let mut stored = self.reach_pending(name, self.new_wait(CheckpointKind::Signal, timeout)).await?;
+            let mut stored =
+                self.get_or_store_wait(name, self.new_wait(CheckpointKind::Signal, timeout)).await?;
             while stored.checkpoint.is_pending() {
                 self.until(&Wait::new(vec![name.into()], stored.checkpoint.due)).await?;
                 stored = self.known(name, CheckpointKind::Signal)?.unwrap_or(stored);
@@ -94,7 +96,7 @@ impl Job {
             among.iter().try_for_each(|name| check_name("the name", name))?;
             let names: Vec<_> = among.iter().map(SmolStr::new).collect();
             let new = Checkpoint { among: names.encode(), ..self.new_wait(CheckpointKind::First, timeout) };
-            let mut stored = self.reach_pending(name, new).await?;
+            let mut stored = self.get_or_store_wait(name, new).await?;
             if stored.checkpoint.is_pending() {
                 let wait = Wait::new(names, stored.checkpoint.due);
                 stored = self.record_winner(name, &wait, stored.checkpoint).await?;
@@ -106,7 +108,8 @@ impl Job {
         Ok(has_winner.then(|| String::from_utf8_lossy(&stored.value).into_owned()))
     }
 
-    /// Whether a checkpoint gets its outcome in time. A handler may wait again after a time-out, and each wait has a checkpoint.
+    /// Waits until a checkpoint has its outcome or the timeout is over, and returns which came first. Without a timeout it returns true
+    /// at once, and the caller waits. A handler may wait again after a timeout, so each such wait has a numbered checkpoint.
     pub(super) async fn ends_within(&self, awaited: &str, timeout: Option<Duration>) -> Result<bool> {
         if timeout.is_none() {
             return Ok(true);
@@ -119,7 +122,7 @@ impl Job {
 
     async fn record_winner(&self, name: &str, wait: &Wait, pending: Checkpoint) -> Result<Stored> {
         self.until(wait).await?;
-        let _work = self.work(name)?;
+        let _no_suspension = self.work(name)?;
         let winner = || self.run.journal().winner(wait, self.now()).cloned();
         if winner().is_none() {
             // An outcome may have come in time whose notice has not.
@@ -137,7 +140,7 @@ impl Job {
     }
 
     /// The checkpoint of this name. If there is none, `new` is stored.
-    async fn reach_pending(&self, name: &str, new: Checkpoint) -> Result<Stored> {
+    async fn get_or_store_wait(&self, name: &str, new: Checkpoint) -> Result<Stored> {
         match self.reach(name, new.kind)? {
             Some(stored) => Ok(stored),
             None => self.record(name, new, Bytes::new()).await,

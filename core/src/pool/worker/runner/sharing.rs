@@ -160,7 +160,10 @@ impl Runner {
         };
         match outcome {
             Ok(()) => {
-                sharing.part_scheduler.lock().note_call((sharing.now() - began).min(time::whole_ms(patience)))
+                sharing
+                    .part_scheduler
+                    .lock()
+                    .note_call((sharing.now() - began).min(time::whole_ms(patience)));
             }
             Err(_) => step_aside(),
         }

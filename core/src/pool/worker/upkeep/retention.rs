@@ -79,7 +79,7 @@ impl Runner {
         } else {
             0
         };
-        session.sweep = session.sweep.min(now + pause);
+        session.next_sweep_at = session.next_sweep_at.min(now + pause);
     }
 
     #[boxed]
@@ -104,9 +104,9 @@ impl Runner {
         let session = &mut self.state.lock().session;
         session.has_swept = true;
         session.unswept = 0;
-        session.sweep = if swept.next == 0 { 0 } else { swept.next.max(shared.engine.now() + PAUSE) };
+        session.next_sweep_at = if swept.next == 0 { 0 } else { swept.next.max(shared.engine.now() + PAUSE) };
         if session.polls_dead_letters {
-            session.sweep = session.sweep.min(shared.engine.now() + DEAD_LETTER_POLL_MS);
+            session.next_sweep_at = session.next_sweep_at.min(shared.engine.now() + DEAD_LETTER_POLL_MS);
         }
         Ok(())
     }

@@ -28,7 +28,7 @@ pub enum Remedy {
     WentPast(SmolStr),
     /// Its function runs again as in any attempt, although the handler has gone on to this step.
     RunsAgainAfter(SmolStr),
-    /// Its function has succeeded, but the result could not be stored.
+    /// It stays: its function has succeeded, but the result could not be stored.
     Unstorable,
 }
 
@@ -123,12 +123,13 @@ impl Diagnosis {
             return Remedy::WentPast(step.clone());
         }
         if checkpoint.child.is_empty() {
+            // A function that has failed without a failure has returned a result that could not be stored.
             return if checkpoint.failures == 0 { Remedy::Unstorable } else { Remedy::Forget };
         }
         let is_wanted = match checkpoint.state {
             Pending => true,
             Failed => !self.losers.contains(name),
-            // Otherwise the handler or an operator has stopped it on purpose.
+            // Only a child that was cancelled along with this task is retried. Any other was stopped on purpose.
             Cancelled => self.cancelled_at.is_some_and(|time| time <= checkpoint.ended),
             Done | TimedOut => false,
         };

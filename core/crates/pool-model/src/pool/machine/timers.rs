@@ -1,4 +1,6 @@
-//! Work that time brings, or that an earlier step has left over: timers and rerouting.
+//! Timers of a pool: tasks whose time has come, and long work that is done one page at a time.
+//!
+//! A sync runs the due timers. A timer that has more than a page of work sets itself again, so no command takes long.
 
 use bytes::Bytes;
 
@@ -34,6 +36,8 @@ impl Machine<'_> {
                 let Some((at, id)) = self.first(&prefix).filter(|(at, _)| *at <= now) else { break };
                 let Some(mut task) = self.listed_task(&prefix, at, &id) else { continue };
                 if state == State::Open {
+                    // Another program was to complete it by now. The syncing worker gets it as overdue, and fails the attempt.
+                    // If that worker dies first, the task is reported again.
                     self.set_state(&mut task, State::Open, now + CHORE_TIMEOUT_MS, 0);
                     self.synced.overdue.push(task.id);
                 } else {
@@ -46,14 +50,16 @@ impl Machine<'_> {
         self.header.due = times.fold(NEVER, u64::min);
     }
 
-    /// Runs a timer. Returns about how many tasks it has handled.
+    /// Runs a timer. `subject` is the id or key that it is about. Returns about how many tasks it has handled.
     pub(super) fn fire(&mut self, timer: Timer, subject: &[u8]) -> usize {
         let now = self.now;
         match timer {
+            // A part asks for a larger share of a limit.
             Timer::Balance => self.ask_for_balance(subject),
             Timer::Deadline => self.expire(subject),
             Timer::Archive => self.trim_archive(),
             Timer::DeadLetters => _ = self.follow_dead_letters(),
+            // A task has ended, and the tasks that wait for it are told.
             Timer::Followers => {
                 let task = self.task(subject).filter(|task| task.head.state.has_ended());
                 if task.is_some_and(|mut task| !self.settle(&mut task, false)) {
@@ -61,18 +67,27 @@ impl Machine<'_> {
                     return PAGE_ENTRIES;
                 }
             }
+            // A rate allows starts again.
             Timer::Limit => include(&mut self.freed, subject),
+            // A unique name that was taken for a time is free.
             Timer::Name => {
                 if self.record::<Holder>(subject).is_some_and(|holder| (1..=now).contains(&holder.until)) {
                     self.delete(subject);
                 }
             }
             Timer::Orphan => self.cancel_orphan(subject),
+            // A worker is asked to compute the ticks of a schedule.
             Timer::Schedule => self.remind(subject),
             Timer::Garbage => self.collect(subject),
+            // The ready tasks of a tenant move to another group of workers.
             Timer::Regroup => self.regroup(subject),
             Timer::Reroute => self.reroute(),
-            Timer::Worker => self.reclaim(keys::split(b"", subject).0, subject.get(8) == Some(&1)),
+            // The claims of a worker that is gone go back to their queues.
+            Timer::Worker => {
+                let (worker, flag) = keys::split(b"", subject);
+                let has_died = flag.first() == Some(&1);
+                self.reclaim(worker, has_died);
+            }
         }
         if matches!(
             timer,
@@ -93,15 +108,19 @@ impl Machine<'_> {
         let is_late = |task: &Task| (1..=self.now).contains(&task.head.deadline);
         let Some(task) = self.task(id).filter(is_late) else { return };
         let state = task.head.state;
-        if state == State::Parked || state.has_ended() || self.interrupt(&task, EXPIRED) {
+        // A parked task waits for an operator, whatever its deadline is.
+        if state == State::Parked || state.has_ended() {
             return;
         }
-        if !state.runs() {
+        let compensates = self.interrupt(&task, EXPIRED);
+        // A running task may finish. If it goes back to the queue, it expires then.
+        if !compensates && !state.runs() {
             self.end(task, State::Dead, Cause::Expired);
         }
     }
 
-    /// Moves some keyed tasks that are ready to the workers that have their keys now.
+    /// Moves one page of ready tasks to the workers that own their keys now. The header has the cursor of this scan, and the number
+    /// of scans that are left.
     pub(super) fn reroute(&mut self) {
         if self.header.passes == 0 {
             return;
@@ -111,6 +130,7 @@ impl Machine<'_> {
             let is_misrouted =
                 |task: &Task| task.head.state == State::Ready && self.route(task) != task.head.worker;
             if let Some(mut task) = self.task(&*id).filter(is_misrouted) {
+                // Of a ready task, `at` is its position in the queue, which it keeps.
                 let rank = task.head.at;
                 self.make_ready(&mut task, rank);
             }

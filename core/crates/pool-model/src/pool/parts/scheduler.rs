@@ -1,4 +1,4 @@
-//! The scheduler of a worker: which part of a pool gets its free capacity (start-time fair queueing, Goyal, Vin and Cheng, 1996).
+//! Divides the free capacity of one worker among the parts, or shards, of its pool (start-time fair queueing, Goyal, Vin and Cheng, 1996).
 //!
 //! Capacity that was divided evenly would make small claims, each at the cost of a large one. So parts with a backlog take turns, and
 //! get all capacity in their turn.
@@ -14,7 +14,7 @@ const FILLS_PER_TURN: usize = 4;
 const CALLS_PER_TURN: u64 = 16;
 
 /// The smallest claim from a backlog while another part has a reservation.
-const MIN_TASKS_BESIDE_A_SYNC: usize = 6;
+const MIN_CONCURRENT_CLAIM: usize = 6;
 
 /// The usual time of a call is an average in which the last one has this fraction.
 const CALL_TIME_SMOOTHING: u64 = 8;
@@ -39,7 +39,7 @@ struct Part {
     /// The capacity of its sync under way; after that, the capacity that the tasks of that sync have freed.
     reserved: usize,
     /// The tasks of its last sync whose capacity it keeps when they end.
-    awaited_ends: usize,
+    running_from_last_sync: usize,
     /// Its starts, in virtual time.
     service: u128,
     weight: u64,
@@ -72,7 +72,7 @@ impl Part {
     }
 
     const fn has_reservation(&self) -> bool {
-        self.reserved + self.awaited_ends > 0
+        self.reserved + self.running_from_last_sync > 0
     }
 
     fn cost(&self, starts: usize) -> u128 {
@@ -87,7 +87,7 @@ impl PartScheduler {
         let part = Part {
             supply: Supply::Unknown,
             reserved: 0,
-            awaited_ends: 0,
+            running_from_last_sync: 0,
             service: 0,
             weight: 1,
             is_absent: true,
@@ -111,14 +111,17 @@ impl PartScheduler {
 
     /// The parts that should sync now, only to claim.
     pub fn called(&self, capacity: usize, now: u64) -> impl Iterator<Item = usize> {
-        let leader = self.leader(now).filter(|_| capacity > self.reserved());
-        let has_plenty = leader.is_some_and(|leader| self.has_plenty(leader, capacity));
+        let turn_holder = self.turn_holder(now).filter(|_| capacity > self.reserved());
+        let has_plenty = turn_holder.is_some_and(|turn_holder| self.has_plenty(turn_holder, capacity));
         // A backlog waits for the capacity of a sync under way, because a small claim costs nearly as much as a full one.
-        let is_remnant = self.has_reservations() && capacity < self.reserved() + self.tasks_per_sync;
-        let leader = leader.filter(|leader| !is_remnant || self.parts[*leader].supply != Supply::Backlog);
+        let is_less_than_a_batch =
+            self.has_reservations() && capacity < self.reserved() + self.tasks_per_sync;
+        let turn_holder = turn_holder.filter(|turn_holder| {
+            !is_less_than_a_batch || self.parts[*turn_holder].supply != Supply::Backlog
+        });
         (0..self.parts.len()).filter(move |index| {
             let part = &self.parts[*index];
-            part.wants_capacity() && !part.has_reservation() && (has_plenty || leader == Some(*index))
+            part.wants_capacity() && !part.has_reservation() && (has_plenty || turn_holder == Some(*index))
         })
     }
 
@@ -131,10 +134,11 @@ impl PartScheduler {
         }
         // A part gets no credit for the time in which it wanted nothing.
         part.service = part.service.max(self.clock);
-        let Some(leader) = self.leader(now).filter(|_| free > 0 && !self.parts[index].is_absent) else {
+        let Some(turn_holder) = self.turn_holder(now).filter(|_| free > 0 && !self.parts[index].is_absent)
+        else {
             return 0;
         };
-        if leader == index && self.live_turn(now).is_none() {
+        if turn_holder == index && self.live_turn(now).is_none() {
             self.clock = self.parts[index].service;
             self.turn = Some(Turn {
                 part: index,
@@ -142,9 +146,9 @@ impl PartScheduler {
                 starts_left: self.turn_starts(index),
             });
         }
-        let allowed = if self.has_plenty(leader, capacity) {
+        let allowed = if self.has_plenty(turn_holder, capacity) {
             free
-        } else if leader == index || self.may_refill(index, free, now) {
+        } else if turn_holder == index || self.may_refill(index, free, now) {
             self.turn_starts(index)
         } else {
             0
@@ -157,12 +161,12 @@ impl PartScheduler {
     /// Counts the reply to a sync that had `asked` capacity. `is_listed_idle` says that the part has nothing more.
     pub fn settle(&mut self, index: usize, asked: usize, starts: usize, is_listed_idle: bool) {
         // Starts from capacity that nobody else wanted are not held against it.
-        let most = self.clock + self.parts[index].cost(2 * self.turn_starts(index));
+        let service_cap = self.clock + self.parts[index].cost(2 * self.turn_starts(index));
         let part = &mut self.parts[index];
-        part.service = (part.service.max(self.clock) + part.cost(starts)).min(most.max(part.service));
+        part.service = (part.service.max(self.clock) + part.cost(starts)).min(service_cap.max(part.service));
         // The started tasks have left the free capacity, and must not count twice.
         part.reserved = 0;
-        part.awaited_ends = starts;
+        part.running_from_last_sync = starts;
         if is_listed_idle {
             part.supply = Supply::Empty;
         } else if asked > 0 {
@@ -176,8 +180,8 @@ impl PartScheduler {
     /// Keeps the capacity of a task that has ended for the next sync of its part, unless the reservation has ended.
     pub fn note_end(&mut self, index: usize) {
         let part = &mut self.parts[index];
-        if part.awaited_ends > 0 {
-            part.awaited_ends -= 1;
+        if part.running_from_last_sync > 0 {
+            part.running_from_last_sync -= 1;
             part.reserved += 1;
         }
     }
@@ -185,7 +189,7 @@ impl PartScheduler {
     /// Ends the reservation of a part, and notes whether it can claim.
     pub fn release(&mut self, index: usize, is_absent: bool) {
         self.parts[index].reserved = 0;
-        self.parts[index].awaited_ends = 0;
+        self.parts[index].running_from_last_sync = 0;
         self.parts[index].is_absent = is_absent;
     }
 
@@ -241,7 +245,7 @@ impl PartScheduler {
             return free.div_ceil(2);
         }
         // A few tasks would need one more call for their ends, and the other part soon uses their capacity.
-        if free < MIN_TASKS_BESIDE_A_SYNC && self.has_reservations() { 0 } else { free }
+        if free < MIN_CONCURRENT_CLAIM && self.has_reservations() { 0 } else { free }
     }
 
     fn live_turn(&self, now: u64) -> Option<Turn> {
@@ -251,7 +255,7 @@ impl PartScheduler {
     }
 
     /// The part whose turn it is, or is next.
-    fn leader(&self, now: u64) -> Option<usize> {
+    fn turn_holder(&self, now: u64) -> Option<usize> {
         self.live_turn(now).map(|turn| turn.part).or_else(|| {
             let wanting = self.parts.iter().enumerate().filter(|(_, part)| part.wants_capacity());
             wanting.min_by_key(|(_, part)| (part.service, part.supply)).map(|(index, _)| index)
@@ -259,8 +263,8 @@ impl PartScheduler {
     }
 
     /// Whether there is capacity for a full sync beside that of the leader.
-    fn has_plenty(&self, leader: usize, capacity: usize) -> bool {
-        self.capacity_for(leader, capacity) >= 2 * self.tasks_per_sync
+    fn has_plenty(&self, turn_holder: usize, capacity: usize) -> bool {
+        self.capacity_for(turn_holder, capacity) >= 2 * self.tasks_per_sync
     }
 
     /// A light part has short turns, or its tenants would wait long between two of them.

@@ -1,7 +1,7 @@
-//! The event log of a task: what its runs have seen and done, beside its checkpoints.
+//! The event log of a durable function. Checkpoints store results; the log stores the order in which the handler got them, and what
+//! else a replay or a retry has to know. A *call* is one of the handler's calls of its job, and a *delivery* is its end reaching the handler.
 //!
-//! Pages of events are plain parts of the task, and no engine reads them. So release 0.3.0 can store and run such a
-//! task: what its runs leave out is ordered by time.
+//! Events are opaque to the engine. Workers of release 0.3.0 write none, so a replay orders their checkpoints by time.
 
 use bytes::Bytes;
 use smol_str::{SmolStr, format_smolstr};
@@ -37,9 +37,10 @@ structs! {
         pub name: SmolStr,
         /// How it has ended.
         pub end: CallEnd,
-        /// When its [checkpoint](Delivery::checkpoint_name) began. An operator who forgets that forgets this too.
+        /// When its [checkpoint](Delivery::checkpoint_name) began. If an operator deletes that checkpoint, the time no longer
+        /// matches, and a replay ignores this delivery.
         pub checkpoint_began: u64,
-        /// The last call that the handler had begun by then; empty if that was this one, and no other branch ran.
+        /// The newest call of another branch at that time, which a replay waits for first. Empty if there was none.
         pub after: SmolStr,
         /// How long an abandoned call was open.
         pub open_ms: u64,
@@ -55,7 +56,7 @@ structs! {
         pub fingerprint: u64,
         /// The task.
         pub id: TaskId,
-        /// Whether a function ran meanwhile. If the call was a part of it, no replay makes the call.
+        /// Whether the function of a step was running. The call may have come from inside it, and then a replay does not make it.
         pub is_beside_function: bool,
     }
 
@@ -71,7 +72,7 @@ structs! {
 
     /// What a run has written, for a worker that has cached the earlier checkpoints.
     pub struct RunWrites {
-        /// The number of its start.
+        /// The number of the run, from 1 on.
         pub start: u32,
         /// The names of the checkpoints.
         pub names: Vec<SmolStr>,
@@ -128,7 +129,7 @@ tagged! {
         Enqueued(Enqueued) = 2,
         /// The errors of this name do not count any more, so its function runs again.
         Retried(SmolStr) = 3,
-        /// The handler may never ask for these deliveries.
+        /// A replay need not wait for these deliveries, because the handler has taken another path since.
         PassedOver(DeliveryRange) = 4,
         /// An attempt has failed.
         Failed(AttemptProgress) = 5,
@@ -136,7 +137,7 @@ tagged! {
         Suspended(RunWrites) = 6,
         /// The handler has logged a line.
         Logged(LoggedLine) = 7,
-        /// A branch has begun a call beside others, this many milliseconds after the start of its run.
+        /// A parallel branch has taken this many milliseconds to reach a call. A replay waits that much longer for missing calls.
         SlowBranch(u64) = 8,
         /// A retry must not undo this error.
         WentPast(WentPast) = 9,
@@ -144,7 +145,7 @@ tagged! {
         Interrupted(Interruption) = 10,
         /// A step has failed with an error that its language can make again.
         ErrorDetail(ErrorDetail) = 11,
-        /// The calls of the last [`Event::Interrupted`] are made after all, and the cancel ends later ones.
+        /// Revokes the last [`Event::Interrupted`], whose calls were compensations. They run, and the cancel ends the next call instead.
         Spared(()) = 12,
     }
 }
@@ -152,7 +153,7 @@ tagged! {
 /// The end of the name of a caught error's checkpoint.
 pub const CAUGHT_SUFFIX: &str = " (caught)";
 
-/// That checkpoint.
+/// The name of the checkpoint for a caught error of this function.
 #[must_use]
 pub fn caught_name(function: &str) -> SmolStr {
     format_smolstr!("{function}{CAUGHT_SUFFIX}")

@@ -2,6 +2,8 @@
 //!
 //! Guarantees: a child and its checkpoint are stored together. Every end of a child reaches its parent. A child that its parent has
 //! added is cancelled when that checkpoint is deleted, or the parent is done or cancelled, unless another parent waits for it.
+//!
+//! An id may be used again, so a link names a task by its id and by its `order`: the stamp at which it was added or began again.
 
 use bytes::Bytes;
 
@@ -18,6 +20,7 @@ use crate::pool::{NEVER, TaskId};
 pub(crate) const PARENT: u64 = NEVER;
 
 impl Machine<'_> {
+    /// Adds a child and stores the checkpoint of its parent, unless that checkpoint exists.
     pub(crate) fn call(&mut self, Call { record, add }: &Call, is_detached: bool) -> Reply {
         let Some(parent) = self.claimed(&record.claim, State::Running) else { return FENCED };
         let name = record.name.as_bytes();
@@ -65,6 +68,7 @@ impl Machine<'_> {
         Stored { checkpoint: pending, value: Bytes::new() }
     }
 
+    /// Makes a parent wait again for a child that an operator retries.
     pub(crate) fn reattach(&mut self, Reattach { parent: claim, name, is_own }: &Reattach) -> Reply {
         let name = name.as_bytes();
         let Some(mut parent) = self.task(&*claim.id) else { return NOT_FOUND };
@@ -79,7 +83,7 @@ impl Machine<'_> {
         if old.state == CheckpointState::Done {
             return DONE;
         }
-        // A replay recognises an outcome by this time, and must not expect the old one.
+        // `began` also identifies the outcome. With another value, a replay ignores the events about the old outcome.
         let began = if old.is_pending() { old.began } else { old.began + 1 };
         let pending = Checkpoint {
             kind: old.kind,
@@ -103,7 +107,7 @@ impl Machine<'_> {
 
     /// False if they are deleted, or being deleted.
     fn has_checkpoints(&self, task: &Task) -> bool {
-        !is_finished(task) || self.summary(task).keeps
+        !is_done_or_cancelled(task) || self.summary(task).keeps
     }
 
     fn outcome_of(&self, child: &Task, pending: Checkpoint) -> Stored {
@@ -138,7 +142,7 @@ impl Machine<'_> {
         let Some((mut parent, name, pending)) = self.waiting_parent(child, order, link) else { return };
         self.delete_listed(&keys::parts(&parent).then(part::CHILD).then(&name));
         let mut outcome = self.outcome_of(child, pending);
-        // No handler will read it, and the archive has not counted it.
+        // No handler will read the result, and its size is not in the quota of the archive.
         if parent.head.state == State::Done {
             outcome.value = Bytes::new();
         }
@@ -159,7 +163,7 @@ impl Machine<'_> {
         for entry in &links {
             let (order, link) = keys::split(&prefix, entry);
             match self.waiting_parent(&child, order, link) {
-                Some((mut parent, name, _)) if !is_finished(&parent) => {
+                Some((mut parent, name, _)) if !is_done_or_cancelled(&parent) => {
                     return self.put_part(&mut parent, part::CHILD.to_vec().then(name), subject_of(&child));
                 }
                 // Its checkpoint will show how the child has ended.
@@ -176,7 +180,7 @@ impl Machine<'_> {
 }
 
 /// A dead letter is meant to be resumed, so it still waits for its children.
-const fn is_finished(parent: &Task) -> bool {
+const fn is_done_or_cancelled(parent: &Task) -> bool {
     matches!(parent.head.state, State::Done | State::Cancelled)
 }
 
