@@ -112,7 +112,7 @@ pub(crate) fn find(words: &[Bytes]) -> Result<&'static Command, String> {
             break;
         }
         let capacity = 128 - args.len();
-        args += &format!("'{:.room$}' ", String::from_utf8_lossy(word));
+        args += &format!("'{:.capacity$}' ", String::from_utf8_lossy(word));
     }
     Err(format!("ERR unknown command '{first:.128}', with args beginning with: {args}"))
 }
