@@ -4,10 +4,12 @@ package ponos
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -175,11 +177,12 @@ func codedAsJSON[V any](object anyCoded) coded[V] {
 }
 
 // of is the codec for one operation, which its errors name.
-func (c coded[T]) of(operation string) coder[T] { return coder[T]{c.codec, operation, c.name()} }
+func (c coded[T]) of(operation string) coder[T] { return coder[T]{c.codec, operation, c.name(), c.handle} }
 
 type coder[T any] struct {
 	codec             Codec[T]
 	operation, object string
+	handle *handle
 }
 
 func (c coder[T]) Encode(value T) ([]byte, error) {
@@ -199,8 +202,17 @@ func (c coder[T]) Decode(data []byte) (T, error) {
 	if err != nil && len(data) == 0 && (c.operation == "job.recall" || c.operation == "job.wait") {
 		return *new(T), nil
 	}
+	if err != nil && slices.Contains(checkpointReads, c.operation) {
+		// A workflow stops, because any way on would be another one than before.
+		if stopped := tell(context.Background(), c.handle, "job.note_unreadable", storable(err), nil); errors.Is(stopped, ErrSuspended) {
+			return value, stopped
+		}
+	}
 	return value, c.fault("read", err)
 }
+
+// checkpointReads are the operations that give a handler a stored value.
+var checkpointReads = []string{"job.recall", "job.wait", "job.next_message", "job.call", "job.join", "job.join_called"}
 
 func (c coder[T]) decode(data []byte) (T, error) {
 	if !isOfTask(c.operation) {

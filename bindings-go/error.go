@@ -29,6 +29,8 @@ type Error struct {
 	MaybeApplied bool
 
 	cause error
+	// secondKind is [ErrTaskCancelled] for a cancel outside of a workflow, whose Kind is [ErrConflict].
+	secondKind ErrorKind
 }
 
 // Error is the operation, the object and the message in one line.
@@ -47,7 +49,9 @@ func (e *Error) Error() string {
 }
 
 // Is makes [errors.Is] find the kind.
-func (e *Error) Is(target error) bool { return target == e.Kind }
+func (e *Error) Is(target error) bool {
+	return target == e.Kind || e.secondKind != "" && target == e.secondKind
+}
 
 // Unwrap is the cause: the error of a context, a codec or a retried step, or what the core says was behind it.
 func (e *Error) Unwrap() error { return e.cause }
@@ -57,7 +61,8 @@ func readError(a *answer) *Error {
 	if a.list() < 0 {
 		return nil
 	}
-	e := &Error{Kind: ErrorKind(a.text()), Message: a.text(), Operation: a.text(), Object: a.text(), MaybeApplied: a.flag()}
+	kind, second, _ := strings.Cut(a.text(), " ")
+	e := &Error{Kind: ErrorKind(kind), secondKind: ErrorKind(second), Message: a.text(), Operation: a.text(), Object: a.text(), MaybeApplied: a.flag()}
 	causes := all((*answer).text)(a)
 	a.text() // what is wrong with an argument's type, which Go itself rules out
 	if len(causes) > 0 {

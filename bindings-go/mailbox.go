@@ -38,3 +38,9 @@ func Ask[A, M, T any](ctx context.Context, task *Task[T], name string, value M, 
 	}
 	return codedAs[A](task.coded).of("task.ask").Decode(reply)
 }
+
+// NotifyOnce is [Task.NotifyOnce] with a message of any type.
+func NotifyOnce[M, T any](ctx context.Context, task *Task[T], name string, value M, dedupID string) error {
+	typed := Task[M]{codedAs[M](task.coded)}
+	return typed.NotifyOnce(ctx, name, value, dedupID)
+}

@@ -31,7 +31,7 @@ func readHeader(a *answer) HeaderField {
 type kindDefaults []any
 
 // Defaults gives the tasks of a kind [Retries], [RetryAfter], [RetryAfterMax], [TimeLimit], [KeepResult], [KeepCheckpoints],
-// [CancelOnStop], [Compensates], [OnDead] and [ExactReplay]. They apply whichever program adds a task, unless it gives its own.
+// [CancelOnStop], [Compensates], [OnDead], [ExactReplay] and [Workflow]. They apply whichever program adds a task, unless it gives its own.
 // Work refuses other options.
 func Defaults(kind string, options ...TaskOption) WorkOption {
 	return option{"defaults", kindDefaults{kind, named(options)}}
@@ -60,6 +60,11 @@ func OnDead(kind string) TaskOption { return option{"on_dead", kind} }
 // Default: true with [Compensates] or [OnDead], and for a handler that uses a mailbox, a detached child, or the timeout or the
 // pauses of a step or child. Only [Defaults] takes it.
 func ExactReplay(exact bool) TaskOption { return option{"exact_replay", exact} }
+
+// Workflow declares a workflow. A run that leaves the path of earlier runs stops before any effect, in the state [TaskDiverged].
+// Each step is retried by [Retries] and [RetryAfter], and an error that the handler returns ends the task. It [Compensates], with
+// [ErrTaskCancelled], and its replay is exact. Only [Defaults] takes it.
+func Workflow() TaskOption { return option{"workflow", true} }
 
 // packPayloads encodes a payload for each key.
 func packPayloads[T any](payloads map[string]T, encode func(T) ([]byte, error)) (pairs list, _ error) {
@@ -113,6 +118,7 @@ func (c coded[T]) work(ctx context.Context, op string, handlers map[string]TaskH
 		result, err := handlers[job.Kind()](handlerContext{ctx, job.check, cancel, job.handle}, job)
 		if err != nil {
 			job.handle.blame(err)
+			job.handle.blameCancel(err)
 			job.declineIfUnreadable(err)
 			return nil, err
 		}

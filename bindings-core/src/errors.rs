@@ -2,8 +2,8 @@
 
 use std::error::Error as _;
 
-use ponos::Error;
-use ponos::border::excerpt;
+use ponos::border::{ErrorCode, excerpt};
+use ponos::{Error, ErrorKind};
 
 use crate::args::Word as _;
 use crate::language::spoken;
@@ -27,5 +27,8 @@ pub fn told(error: &Error) -> Told {
     let opens = ["open", "ring.join", "ring.connect"].contains(&operation);
     let message = if opens { error.message().to_owned() } else { spoken().told(error.message()) };
     let misuse = misuse.map(|misuse| misuse.to_string());
-    (error.kind().word(), message, operation, object, error.maybe_applied(), causes, misuse)
+    // Outside of a workflow a cancel is a conflict, as it was released, and is also found by its own kind.
+    let is_both = error.kind() == ErrorKind::Conflict && error.has_code(ErrorCode::TaskCancelled);
+    let kind = if is_both { "conflict task_cancelled" } else { error.kind().word() };
+    (kind, message, operation, object, error.maybe_applied(), causes, misuse)
 }

@@ -1,5 +1,6 @@
 // Finds the calls whose error a handler has failed with. The next attempt makes those anew, and gets other errors again.
 
+import { TaskCancelledError } from "./error.js";
 import type { Handle } from "./handle.js";
 import { read } from "./queue.js";
 
@@ -25,11 +26,11 @@ export function noteError(job: Handle, error: unknown, name: string, isShared = 
 /** @internal Tells the core of the outermost errors of calls in a failure. It never throws. */
 export function blame(job: Handle, failure: unknown): void {
   const known = errors.get(job);
-  if (known === undefined) return;
   const found = new Set([failure]);
   try {
     for (const error of found) {
-      const names = known.get(error);
+      if (error instanceof TaskCancelledError) read(job, "job.blame_cancel", [isOnlyCancel(failure)]);
+      const names = known?.get(error);
       for (const name of names ?? []) read(job, "job.blame", [name]);
       if (names === undefined && found.size < MAX_CAUSES)
         for (const cause of causesOf(error)) found.add(cause);
@@ -37,6 +38,10 @@ export function blame(job: Handle, failure: unknown): void {
   } catch {
     // A getter has thrown. The failure is reported all the same.
   }
+}
+
+function isOnlyCancel(error: unknown): boolean {
+  return error instanceof AggregateError ? error.errors.every(isOnlyCancel) : error instanceof TaskCancelledError;
 }
 
 function causesOf(error: unknown): unknown[] {

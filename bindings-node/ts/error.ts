@@ -39,6 +39,12 @@ export class PonosError extends Error {
 Object.defineProperty(PonosError.prototype, "name", { value: "PonosError", writable: true });
 
 /**
+ * The task of a handler that compensates is cancelled or has expired. Undo its steps, and then throw this error again.
+ * Its `kind` is "task_cancelled" in a workflow, and otherwise "conflict".
+ */
+export class TaskCancelledError extends PonosError {}
+
+/**
  * An error as the core sends it: kind, message, operation, name of the object, and whether the write may have been applied; then the
  * messages of its causes, and whether an argument had a wrong type or was out of range.
  */
@@ -53,6 +59,9 @@ function describe([, message, operation, object, maybeApplied]: Failure): string
 
 /** The exception for an error of the core. A wrong argument is a `TypeError` or `RangeError`. */
 export function thrown(failure: Failure): Error {
+  // Outside of a workflow, a cancel also has the kind of a conflict, and that comes first.
+  const kinds = failure[0].split(" ") as [ErrorKind, ...ErrorKind[]];
+  if (kinds.includes("task_cancelled")) return new TaskCancelledError([kinds[0], ...failure.slice(1)] as Failure);
   const misuse = failure[6];
   if (misuse === undefined) return new PonosError(failure);
   return new (misuse === "type" ? TypeError : RangeError)(describe(failure));

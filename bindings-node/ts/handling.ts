@@ -16,7 +16,7 @@ import { StreamEvent, unpackItems } from "./item.js";
 import { asHandled } from "./kind_codecs.js";
 import { type CallOptions, call, onAbort, read } from "./queue.js";
 import { Delivery } from "./sink.js";
-import { onSuspension } from "./suspension.js";
+import { isSuspension, onSuspension } from "./suspension.js";
 import { handlerSignals } from "./waits.js";
 
 /** The second argument of a handler. */
@@ -229,7 +229,7 @@ export abstract class Handled extends Held<unknown> {
       if (given instanceof Job && cannotRead(asHandled(given), error)) given.decline(described(error));
       // A handler that was stopped may fail. An exception of `onError` is printed, and the other handlers continue.
       const told = async () =>
-        stop.signal.aborted || passesCancelOn(given, error) || this.#onError(error, given as never);
+        stop.signal.aborted || isSuspension(error) || passesCancelOn(given, error) || this.#onError(error, given as never);
       inContextOfFailure(given, told).catch((fault) => print("onError", fault));
     }
     if (this.#running.delete(number)) this.#end(end);

@@ -32,7 +32,7 @@ export { type BytesCodec, bytes, type Codec, json, str, type TextCodec, text } f
 export type { Changed, Conditions, PublishConditions, ReadFrom, RemoveEvent } from "./deprecated_types.js";
 export { type SqlConnection, submit, viaDrizzle } from "./drivers.js";
 export type { EnqueueRequest } from "./enqueuing.js";
-export { type ErrorCode, PonosError } from "./error.js";
+export { type ErrorCode, PonosError, TaskCancelledError } from "./error.js";
 export { exactJson } from "./exact.js";
 export type { Feed, Opening } from "./feed.js";
 export * from "./generated/exports.js";

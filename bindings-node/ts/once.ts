@@ -10,6 +10,7 @@ import { described } from "./failure.js";
 import type { Handle } from "./handle.js";
 import type { Content } from "./packed.js";
 import { call, read } from "./queue.js";
+import { readStored } from "./unreadable.js";
 import { restoreError, storeError } from "./stored_error.js";
 
 /** A longer timer of Node fires at once. */
@@ -87,7 +88,8 @@ export async function runOnce<R>(
     noteError(job, error, name);
     throw error;
   }
-  return decodeCheckpoint(values, read<Content>(job, "job.recall", [name])) as R;
+  const stored = read<Content>(job, "job.recall", [name]);
+  return readStored(job, name, () => decodeCheckpoint(values, stored) as R);
 }
 
 const isGiven = (option: unknown): boolean => option !== undefined && option !== null;

@@ -8,7 +8,8 @@ type Listener = (suspension: PonosError) => void;
 /** Those who wait for a handler, by its job. They have to be told that it will not return. */
 const listeners = new WeakMap<Handle, Listener[]>();
 
-const isSuspension = (error: unknown): error is PonosError =>
+/** @internal */
+export const isSuspension = (error: unknown): error is PonosError =>
   error instanceof PonosError && error.kind === "suspended";
 
 /** @internal Calls `listener` when the handler of a job is left at a call that never settles. */

@@ -19,6 +19,7 @@ const TONES = {
   green: ["done", "live", "ready", "healed"],
   amber: [
     "retrying",
+    "diverged",
     "failing step",
     "parked",
     "paused",

@@ -10,3 +10,4 @@ pub use ponos_pool_model::pool::durable::idleness::Branches;
 pub use crate::pool::durable::calls::once::{FunctionEnd, FunctionStart, NextAction};
 pub use crate::pool::durable::suspension::suspended;
 pub use crate::pool::hosted::HostedTask;
+pub use ponos_model::error::ErrorCode;

@@ -129,6 +129,7 @@ impl Ponos {
             (EngineUrl::Memory { name }, _) => Arc::new(
                 memory::open(name, settings.max_value, settings.log_len)
                     .replaying(deployment.replays)
+                    .checking_replays(deployment.checks_replays)
                     .crashing(deployment.crashes),
             ),
             #[cfg(feature = "redis")]

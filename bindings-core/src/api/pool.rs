@@ -152,6 +152,9 @@ pub struct KindOptions {
     /// `on_dead`, and for a handler that uses a mailbox, a detached child, or the timeout or the pauses of a step or child.
     #[cfg_attr(apigen, zero_matters)]
     pub exact_replay: Option<bool>,
+    /// Declares a workflow. A run that leaves the path of earlier runs stops before any effect, in the state "diverged". Each step is retried
+    /// by `retries` and `retry_after`, and an error that leaves the handler ends the task. It `compensates`, and its replay is exact.
+    pub workflow: bool,
 }
 
 /// Options of a resident.
@@ -911,6 +914,7 @@ impl KindOptions {
         options.backoff = backoff(self.retry_after, self.retry_after_max)?;
         options.compensates = self.compensates;
         options.exact_replay = self.exact_replay;
+        options.workflow = self.workflow;
         options.on_dead.clone_from(&self.on_dead);
         options.keep_result = self.keep_result;
         options.keep_checkpoints = self.keep_checkpoints;

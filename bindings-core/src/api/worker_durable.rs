@@ -45,6 +45,8 @@ pub struct ResumeOptions {
     pub keep: Vec<String>,
     /// It and its children forget all stored errors, also those after which other steps have run.
     pub forget_errors: bool,
+    /// A diverged task goes on with the code that it has now. Steps that it has no checkpoint for run, even if they ran under another name.
+    pub accept_divergence: bool,
 }
 
 /// # Writes
@@ -217,8 +219,9 @@ impl Job {
     }
 
     /// Begins the task again when the handler has returned, with this payload and without checkpoints. It keeps its id, its key, its options,
-    /// and the signals that it has not taken.
+    /// and the signals that it has not taken. In a `workflow` it ends the run at once, as a suspension does.
     pub fn again(&self, payload: Value) -> Result<()> {
+        self.0.job().iter().try_for_each(|job| job.end_if_workflow(&payload))?;
         self.0.means(Done::Again(payload));
         Ok(())
     }
@@ -264,7 +267,7 @@ impl Job {
         self.0.job().map(drop)
     }
 
-    /// Says that a wait for the result of this task is one of this handler, which then lends its room.
+    /// Says that a wait for the result of this task is one of this handler, which then lends its permit.
     #[doc(hidden)]
     pub fn adopt(&self, id: String) -> Result<()> {
         self.0.job().iter().for_each(|job| job.adopt(&id));
@@ -310,6 +313,7 @@ impl ResumeOptions {
         let mut options = ponos::pool::ResumeOptions::default();
         options.forget = self.forget;
         options.forget_errors = self.forget_errors;
+        options.accept_divergence = self.accept_divergence;
         options.forget_from = self.forget_from;
         options.keep = Some(self.keep).filter(|keep| self.forget_all || !keep.is_empty());
         options

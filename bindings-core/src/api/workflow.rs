@@ -1,7 +1,8 @@
 //! Workflows: mailboxes, compensation, the policy of a step, dead letters, and running a task again.
 
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
+use ponos::model::map::value::Deadline;
 use ponos::pool::ResumePlan;
 use ponos::{Error, Result};
 
@@ -19,6 +20,30 @@ impl Job {
     #[cfg_attr(apigen, from_handler, lookup, suspends)]
     pub async fn next_message(self, name: String, options: SignalOptions) -> Result<Option<Value>> {
         self.0.job()?.next_message(&name, options.timeout).await
+    }
+
+    /// Returns whether this task takes the new way at a change of the code. That is false if an earlier run has already gone past this place
+    /// without asking. The answer is stored, so it is the same in all later runs.
+    ///
+    /// *Errors*: `Invalid` if another call has this name; as `sleep`. *Cost*: one round trip; none if it is stored.
+    pub async fn is_new(self, name: String) -> Result<bool> {
+        self.0.job()?.is_new(&name).await
+    }
+
+    /// Returns the time at which the first run got here, by the engine's clock.
+    ///
+    /// *Errors*: as `sleep`. *Cost*: one round trip; none if it is stored.
+    pub async fn now(self, name: String) -> Result<Deadline> {
+        let since_epoch =
+            self.0.job()?.now(&name).await?.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+        Deadline::new(since_epoch.as_millis() as u64).ok_or_else(|| Error::internal("the engine has no time"))
+    }
+
+    /// Returns a UUID that is the same in all runs. It follows from `token_of`, so it is no secret.
+    ///
+    /// *Errors*: as `sleep`. *Cost*: one round trip; none if it is stored.
+    pub async fn uuid(self, name: String) -> Result<String> {
+        self.0.job()?.uuid(&name).await
     }
 }
 
@@ -46,6 +71,27 @@ impl Job {
         Ok(self.0.job()?.cancel_cause().unwrap_or_default().to_owned())
     }
 
+    /// Says that the step, sleep or child `name` was called `earlier` before. A task that has a checkpoint with the earlier name goes on with
+    /// that, and `token_of` stays the same. Call it before both, and keep it while tasks with the earlier name are unfinished.
+    ///
+    /// *Errors*: `Invalid` if this run has used `name` already.
+    pub fn rename(&self, earlier: String, name: String) -> Result<()> {
+        self.0.job()?.rename(&earlier, &name)
+    }
+
+    /// Reports that the handler ends with an error that has its cancel in it, or that is only the cancel.
+    #[doc(hidden)]
+    pub fn blame_cancel(&self, is_only: bool) -> Result<()> {
+        self.0.job()?.blame_cancel(is_only);
+        Ok(())
+    }
+
+    /// Reports that a stored value cannot be decoded. A workflow stops, and this fails with `Suspended`.
+    #[doc(hidden)]
+    pub fn note_unreadable(&self, reason: String, name: Option<String>) -> Result<()> {
+        self.0.job()?.note_unreadable(name.as_deref(), &reason)
+    }
+
     /// Whether a handler that ends with the error of this text only passes its cancel on. That is no failure to log.
     #[doc(hidden)]
     pub fn passes_cancel_on(&self, error: String) -> Result<bool> {
@@ -63,7 +109,7 @@ impl Job {
     ) -> Result<()> {
         let job = self.0.job()?;
         job.note_exact_call();
-        let pauses = match retries {
+        let pauses = match retries.or_else(|| job.default_retries().map(u64::from)) {
             Some(_) => backoff(retry_after, retry_after_max),
             None => Err(Error::invalid("the step has a retry policy, but is not retried: give retries too")),
         };
@@ -88,6 +134,15 @@ impl Task {
     #[cfg_attr(apigen, adds_work)]
     pub async fn notify(self, name: String, value: Value) -> Result<()> {
         self.0.notify(&name, value).await
+    }
+
+    /// Sends a message as `notify` does, but the handler skips it if it has got one with this `dedup_id` from that mailbox. When the task
+    /// begins again, it remembers the last 1,000 ids.
+    ///
+    /// *Errors*: `Invalid` for an empty id; as `notify`. *Cost*: one round trip.
+    #[cfg_attr(apigen, adds_work)]
+    pub async fn notify_once(self, name: String, value: Value, dedup_id: String) -> Result<()> {
+        self.0.notify_once(&name, value, &dedup_id).await
     }
 
     /// Sends a request to the mailbox of this name, and waits for the answer, at most for the time `within`.
@@ -137,5 +192,18 @@ impl Pool {
         options: TaskOptions,
     ) -> Result<Task> {
         self.0.enqueue_and_notify(&kind, payload, &name, message, options.core()?).await.map(Task)
+    }
+}
+
+/// # Writes
+impl Pool {
+    /// Replays each unfinished workflow that has run before, and returns a line for each one that diverges. Open the client with
+    /// "memory://?replay=check", import an export of real tasks, and start a worker with the new code. No step runs there. Tasks of kinds
+    /// without a worker are left out.
+    ///
+    /// *Errors*: `Invalid` on any other URL, and without a worker; `Timeout` if a task does not start, as under a pause; `Closed`.
+    /// *Cost*: one run of each task, and three seconds more if it diverges.
+    pub async fn check_replays(self) -> Result<Vec<String>> {
+        self.0.check_replays().await
     }
 }

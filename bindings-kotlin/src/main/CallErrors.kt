@@ -36,12 +36,28 @@ internal class CallErrors(private val job: Handle) {
     fun blame(failure: Throwable) {
         val seen: MutableSet<Throwable> = Collections.newSetFromMap(IdentityHashMap())
         val found = ArrayDeque(listOf(failure))
-        while (names.isNotEmpty()) {
+        while (true) {
             val error = found.removeFirstOrNull() ?: return
             if (!seen.add(error)) continue
+            if (isCancel(error)) job.now("job.blame_cancel", isCancel(failure) && failure.suppressed.all(::isCancel))
             val calls = names[error]
             calls?.forEach { job.now("job.blame", it) }
             if (calls == null) found += listOfNotNull(error.cause) + error.suppressed
         }
     }
+}
+
+private fun isCancel(error: Throwable): Boolean = error is PonosException.TaskCancelled ||
+    (error is PonosException.Conflict && generateSequence(error.cause) { it.cause }.take(2).any { it is PonosException.TaskCancelled })
+
+/** Decodes the value of a checkpoint. If that fails, a workflow stops: any way on would be another one than before. */
+internal inline fun <R> Handle.readStored(name: String, decode: () -> R): R = try {
+    decode()
+} catch (error: PonosException.Invalid) {
+    try {
+        now("job.note_unreadable", error.message, name)
+    } catch (suspended: PonosException.Suspended) {
+        throw cancelHandler(suspended)
+    }
+    throw error
 }

@@ -45,7 +45,7 @@ public suspend inline fun <reified R> PonosJob<*>.once(
 
 /** As the `once` that stores JSON, but with this codec. */
 public suspend fun <R : Any> PonosJob<*>.once(name: String, codec: Codec<R>, retries: Int?, run: suspend () -> R): R =
-    codec.read(OnceCall(handle, name, codec, retries, null, run).stored())
+    OnceCall(handle, name, codec, retries, null, run).result()
 
 /** As the `once` with a time-out that stores JSON, but with this codec. */
 public suspend fun <R : Any> PonosJob<*>.once(
@@ -54,7 +54,7 @@ public suspend fun <R : Any> PonosJob<*>.once(
     timeout: Duration,
     retries: Int? = null,
     run: suspend () -> R,
-): R = codec.read(OnceCall(handle, name, codec, retries, timeout, run).stored())
+): R = OnceCall(handle, name, codec, retries, timeout, run).result()
 
 /**
  * As `once` with [retries], and with a retry policy of its own.
@@ -87,7 +87,7 @@ public suspend fun <R : Any> PonosJob<*>.once(
     run: suspend () -> R,
 ): R {
     val policy = RetryPolicy(retryAfter, retryAfterMax, retryIf)
-    return codec.read(OnceCall(handle, name, codec, retries, timeout, run, policy).stored())
+    return OnceCall(handle, name, codec, retries, timeout, run, policy).result()
 }
 
 @PublishedApi
@@ -109,7 +109,7 @@ internal suspend fun PonosJob<*>.onceInJson(
     val json = codec.jsonOf<Any>(type).withPayload { handle.now("job.payload").asBytes() }
     val stored = OnceCall(handle, name, json, retries, timeout, run, policy).stored()
     val isNull = type.isMarkedNullable && (stored.isEmpty() || stored.contentEquals("null".toUtf8()))
-    return if (isNull) null else json.read(stored)
+    return if (isNull) null else handle.readStored(name) { json.read(stored) }
 }
 
 /** Exactly one call tells the core how each call of [run] has ended: until then the task cannot be suspended. */
@@ -123,6 +123,10 @@ private class OnceCall<R : Any>(
     private val policy: RetryPolicy = RetryPolicy(),
 ) {
     private val job: PonosJob<ByteArray> = PonosJob(handle, Codec.bytes)
+
+    private var hasFailed: Boolean = false
+
+    suspend fun result(): R = stored().let { handle.readStored(name) { codec.read(it) } }
 
     suspend fun stored(): ByteArray = handle.errors.noting(name) {
         if (policy.retryAfter != null || policy.retryAfterMax != null) {
@@ -142,7 +146,7 @@ private class OnceCall<R : Any>(
     /** Throws the error that an earlier run has gone past. */
     private suspend fun hasToRun(): Boolean {
         // Only the pause before a retry can suspend the task.
-        val start = if (retries == null) begin() else handle.branches.waiting { begin() }
+        val start = if (retries == null && !hasFailed) begin() else handle.branches.waiting { begin() }
         if (start.first() != "raise") return start.first() == "run"
         val (_, detail, conflict) = start
         throw restoreError(detail, run.javaClass.classLoader) ?: PonosException.Conflict(conflict)
@@ -174,6 +178,7 @@ private class OnceCall<R : Any>(
     private suspend fun fail(error: Throwable): String {
         // A `withTimeout` inside the function also throws a CancellationException, and that is a failure.
         if (currentCoroutineContext().isActive && error is Exception) {
+            hasFailed = true
             val isRetried = runCatching { policy.retryIf?.invoke(error) ?: true }
             // As the error of this try, one of the predicate is logged and replayed.
             val failure = isRetried.exceptionOrNull() ?: error

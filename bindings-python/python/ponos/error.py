@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from asyncio import CancelledError
+from functools import cache
 from typing import Any, ClassVar
 
 
@@ -11,6 +12,8 @@ class PonosError(Exception):
 
     kind: ClassVar[str] = "internal"
     """Its kind in lower case, the same in every language."""
+    #: All its kinds, if it has several.
+    _kinds: ClassVar[str] = ""
     message: str
     """The text that says what happened."""
     operation: str
@@ -40,13 +43,22 @@ class PonosError(Exception):
         return f"{place}: {self.message}{doubt}" if place else f"{self.message}{doubt}"
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return make, (self.kind, self.message, self.operation, self.object, self.maybe_applied)
+        return make, (self._kinds or self.kind, self.message, self.operation, self.object, self.maybe_applied)
 
 
 class Interruption(CancelledError):
     """What ends a handler that has not failed. It is no `Exception`, so code that undoes failed work does not catch it."""
 
     kind: ClassVar[str]
+
+
+@cache
+def _class_of(kinds: str) -> type[PonosError]:
+    """An error with several kinds is caught by each of their classes, and has the name and the `kind` of the first."""
+    known = {each.kind: each for each in reversed(PonosError.__subclasses__())}
+    first, *others = (known.get(kind, PonosError) for kind in kinds.split(" "))
+    names = {"_kinds": kinds, "__module__": first.__module__}
+    return type(first.__name__, (first, *others), names) if others else first
 
 
 def make(
@@ -56,7 +68,6 @@ def make(
     for interruption in Interruption.__subclasses__():
         if interruption.kind == kind:
             return interruption(message)
-    of_kind = next((known for known in PonosError.__subclasses__() if known.kind == kind), PonosError)
-    error = of_kind(message, operation=operation, object=object, maybe_applied=maybe_applied)
+    error = _class_of(kind)(message, operation=operation, object=object, maybe_applied=maybe_applied)
     wrong = {"type": TypeError, "range": OverflowError}.get(more[-1]) if more else None
     return wrong(str(error)) if wrong else error

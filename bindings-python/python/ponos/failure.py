@@ -33,7 +33,7 @@ def described(error: BaseException) -> str:
 
 
 def described_members(error: BaseException) -> str:
-    """A line for each error of a group. Its own text only counts them, and the core looks for a cancel among them."""
+    """A line for each error of a group. Its own text only counts them."""
     if not isinstance(error, GROUP):
         return ""
     lines = [f"with {_said(member)}" for member in islice(_members(error), MAX_GROUP_MEMBERS)]

@@ -58,6 +58,7 @@ class Once:
         self._function = function
         self._form = form
         self._retries = retries
+        self._has_failed = False
         self._retry_if = retry_if
         self._timeout = timeout.total_seconds() if isinstance(timeout, timedelta) else timeout
         self._run = run_of(job)
@@ -113,7 +114,7 @@ class Once:
 
     def _pause(self, wait: type[TaskWait | ThreadWait]) -> Any:
         """Only the pause before a retry can suspend the task."""
-        return wait(self._job, self._name) if self._retries else nullcontext()
+        return wait(self._job, self._name) if self._retries or self._has_failed else nullcontext()
 
     def _begin(self) -> Any:
         return self._job._checkpoint("job.once", self._name, self._retries, [self._timeout])
@@ -204,6 +205,7 @@ class Once:
         return self._job._checkpoint("job.end_once", self._name, *outcome)
 
     def _fail(self, error: BaseException) -> Any:
+        self._has_failed = True
         outcome = "failed"
         try:
             if self._retry_if is not None and not self._retry_if(error):

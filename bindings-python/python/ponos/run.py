@@ -10,6 +10,7 @@ from typing import Any
 from weakref import WeakSet
 
 from .error import PonosError
+from .errors import TaskCancelledError
 from .greenlets import track_descendants
 
 #: A resident may catch errors for ever.
@@ -59,8 +60,7 @@ def run_of(job: Any) -> Run:
 
 def blame(job: Any, failure: BaseException) -> None:
     """Tells the core of the outermost errors of calls in a handler's failure. The next attempt makes those calls anew."""
-    if job._run is None:
-        return
+    known_errors = {} if job._run is None else job._run.errors
     seen = set()
     errors: list[Any] = [failure]
     while errors:
@@ -68,7 +68,10 @@ def blame(job: Any, failure: BaseException) -> None:
         if error is None or id(error) in seen:
             continue
         seen.add(id(error))
-        if known := job._run.errors.get(id(error)):
+        if isinstance(error, TaskCancelledError):
+            with suppress(PonosError):  # the process may be ending
+                job._tell("job.blame_cancel", _is_only_cancel(failure))
+        if known := known_errors.get(id(error)):
             # The process may be ending, or the call was refused for its name.
             with suppress(PonosError, TypeError, UnicodeError):
                 job._tell("job.blame", known[1])
@@ -76,3 +79,9 @@ def blame(job: Any, failure: BaseException) -> None:
             errors.extend(error.exceptions)
         else:
             errors.append(error.__context__ if error.__cause__ is None else error.__cause__)
+
+
+def _is_only_cancel(error: Any) -> bool:
+    if isinstance(error, GROUP):
+        return all(map(_is_only_cancel, error.exceptions))
+    return isinstance(error, TaskCancelledError)

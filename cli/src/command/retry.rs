@@ -39,6 +39,9 @@ pub(crate) struct Retry {
     /// Also retry the failed steps and children after which other steps have run
     #[arg(long)]
     forget_errors: bool,
+    /// Let a diverged workflow go on with the new code; steps without a checkpoint run, even if they ran under another name
+    #[arg(long, conflicts_with_all = ["with_payload", "forget", "from", "forget_all", "forget_errors", "as_new"])]
+    accept_divergence: bool,
     /// Add a new task with the same input, also for one that is done
     #[arg(long, conflicts_with_all = ["with_payload", "forget", "from", "forget_all", "forget_errors"])]
     as_new: bool,
@@ -52,6 +55,7 @@ impl Retry {
         options.forget.clone_from(&self.forget);
         options.forget_from.clone_from(&self.from);
         options.forget_errors = self.forget_errors;
+        options.accept_divergence = self.accept_divergence;
         options.keep = self.forget_all.then(Vec::new);
         options
     }
@@ -62,8 +66,9 @@ impl Retry {
             return Err(Failure::usage("--with-payload needs the id of one task"));
         }
         let states = self.change.filter.step(None).states;
-        let has_workflows =
-            states.iter().any(|state| matches!(state, TaskState::Cancelled | TaskState::Waiting));
+        let has_workflows = states
+            .iter()
+            .any(|state| matches!(state, TaskState::Cancelled | TaskState::Waiting | TaskState::Diverged));
         if self.change.ids.is_empty()
             && !self.as_new
             && !has_workflows
@@ -98,7 +103,7 @@ impl Retry {
         let mut tasks = Vec::new();
         for id in &self.change.ids {
             let task = lookup::task(pool, id).await?;
-            if !self.as_new && task.info().await?.state != TaskState::Waiting {
+            if !self.as_new && !matches!(task.info().await?.state, TaskState::Waiting | TaskState::Diverged) {
                 Action::Retry.check(&task).await?;
             }
             tasks.push(task);

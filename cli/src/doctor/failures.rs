@@ -72,6 +72,14 @@ async fn failing_attempts(pool: &Pool, kind: &KindInfo) -> Result<Option<Problem
     ))
 }
 
+fn divergence(task: &str, error: Option<String>, groups: &[ErrorGroup], kinds: &BTreeSet<&str>) -> Problem {
+    let tasks = counted(groups.iter().map(|group| group.tasks).sum(), "task");
+    let reason = format!("{tasks}{} cannot go on: {}", of_kinds(kinds), error.unwrap_or_default());
+    let remedy = "deploy code that makes the recorded calls, with job.is_new or job.rename; \
+        or let them go on with ponos retry --state diverged --accept-divergence";
+    Problem::new(Severity::Critical, "diverged", reason, remedy).about(json!({ "task": task }))
+}
+
 async fn failing_steps(pool: &Pool, info: &PoolInfo) -> Result<Vec<Problem>> {
     let mut filter = TaskFilter::default();
     filter.states = vec![TaskState::Waiting, TaskState::Running, TaskState::Queued, TaskState::Delayed];
@@ -85,6 +93,10 @@ async fn failing_steps(pool: &Pool, info: &PoolInfo) -> Result<Vec<Problem>> {
     for (cause, groups) in by_cause {
         let kinds: BTreeSet<&str> = groups.iter().map(|group| &*group.kind).collect();
         let task = pool.task(&groups[0].latest_task)?;
+        if let Some(info) = if_there(task.info().await)?.filter(|info| info.state == TaskState::Diverged) {
+            problems.push(about_only_kind(divergence(&task.id(), info.error, &groups, &kinds), &kinds));
+            continue;
+        }
         let checkpoints = if_there(task.checkpoints().await)?.unwrap_or_default();
         // Workers report their failures only every few seconds, and forget them during a long pause.
         let fails_again =

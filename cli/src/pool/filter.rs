@@ -13,6 +13,7 @@ const STATES: [TaskState; 9] = [
     TaskState::Delayed,
     TaskState::Running,
     TaskState::Waiting,
+    TaskState::Diverged,
     TaskState::Retrying,
     TaskState::Parked,
     TaskState::Done,

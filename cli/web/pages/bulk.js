@@ -14,7 +14,7 @@ import { warningsOfMatching, warningsOfSelected } from "./bulk-plans.js";
 
 /** @typedef {{ verb: string, past: string, states: string[], tone?: string, effect: string }} Change */
 
-const WAITING = ["queued", "delayed", "waiting", "retrying", "parked"];
+const WAITING = ["queued", "delayed", "waiting", "diverged", "retrying", "parked"];
 
 /** @type {Change[]} */
 export const CHANGES = [

@@ -12,7 +12,7 @@ import { ENDED_STATES, mailboxOf } from "../timeline/entries.js";
 import { badge, button, dataBlock, facts, link } from "../widgets.js";
 import { retry } from "./retry.js";
 
-const RESUMABLE_STATES = ["dead", "parked", "retrying", "waiting", "cancelled"];
+const RESUMABLE_STATES = ["dead", "parked", "retrying", "waiting", "diverged", "cancelled"];
 
 /** @type {(page: Page, task: View, checkpoints: View[]) => Content} */
 export function sendButtons(page, { id, state }, checkpoints) {

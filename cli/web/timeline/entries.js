@@ -56,7 +56,7 @@ function stateOf({ state, kind }, task) {
 function toneOf(type, state, failures) {
   if (["failed", "dead"].includes(state)) return "red";
   if (["cancelled", "unfinished"].includes(state)) return "grey";
-  if (failures > 0 || ["timed_out", "retrying", "parked"].includes(state)) return "amber";
+  if (failures > 0 || ["timed_out", "retrying", "parked", "diverged"].includes(state)) return "amber";
   return TONE_OF_TYPE[type] ?? "blue";
 }
 

@@ -459,6 +459,8 @@ pub struct KindOptions {
     pub on_dead: Option<String>,
     /// Whether every run is a replay: see [`KindOptions::exact_replay()`].
     pub exact_replay: Option<bool>,
+    /// Whether it is a declared workflow: see [`KindOptions::workflow()`].
+    pub workflow: bool,
 }
 
 impl KindOptions {
@@ -535,7 +537,19 @@ impl KindOptions {
         self
     }
 
+    /// Declares a workflow. A run that leaves the path of earlier runs stops before any effect, in the state
+    /// [`Diverged`](super::TaskState::Diverged). Each step is retried by [`KindOptions::retries()`] and the backoff, and an error that
+    /// leaves the handler ends the task. A workflow [compensates](KindOptions::compensates()), and its replay is exact.
+    #[must_use]
+    pub const fn workflow(mut self) -> Self {
+        self.workflow = true;
+        self
+    }
+
     pub(super) fn stored(&self) -> Result<Options> {
+        if self.workflow && self.exact_replay == Some(false) {
+            return Err(Error::invalid("the replay of a workflow is always exact: leave out exact_replay"));
+        }
         self.on_dead.iter().try_for_each(|kind| check_name("on_dead", kind))?;
         check_time_limit(self.time_limit)?;
         Ok(Options {

@@ -1,4 +1,4 @@
-//! What readers and sinks give.
+//! The items that readers and consumers of a stream get: events, gaps and deletions.
 
 use std::fmt;
 

@@ -7,5 +7,7 @@
 
 mod faults;
 mod on_dead;
+mod outcomes;
 mod program;
 mod scale;
+mod workflows;

@@ -52,7 +52,11 @@ private fun Any?.asHeader(): Header {
 internal fun Any?.asException(): PonosException {
     val (kind, text, maybeApplied, causes) = asFields()
     val cause = causes.asListOf { it.asText() }.foldRight(null, ::Cause)
-    return exceptionOf(kind.asText(), text.asText(), maybeApplied.asBoolean(), cause)
+    // Outside of a workflow a cancel is a conflict, whose cause has the second kind.
+    val outermost = kind.asText().split(" ").foldRight<String, Throwable?>(cause) { each, inner ->
+        exceptionOf(each, text.asText(), maybeApplied.asBoolean(), inner)
+    }
+    return outermost as PonosException
 }
 
 /** A cause of an error of the core. It has no stack on the JVM. */

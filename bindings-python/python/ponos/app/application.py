@@ -180,6 +180,20 @@ class App(Generic[V]):
             return self._register(None, defaults, kind)
         return partial(self._register, kind, defaults)
 
+    @overload
+    def workflow(self, kind: str | None = None, **defaults: Unpack[TaskDefaults]) -> Decorator: ...
+    @overload
+    def workflow(self, kind: H) -> H: ...
+    @overload
+    def workflow(self, kind: Callable[P, R]) -> TaskFunction[P, R]: ...
+
+    def workflow(self, kind: Any = None, **defaults: Any) -> Any:
+        """As `task` with `workflow=True`: a run that leaves the path of earlier runs stops before any effect.
+
+        Errors: as `task`.
+        """
+        return self.task(kind, **(defaults | {"workflow": True}))
+
     def _register(self, kind: str | None, defaults: Any, function: Any) -> Any:
         kind = function.__name__ if kind is None else kind
         if kind in self.handlers:

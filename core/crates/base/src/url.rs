@@ -204,7 +204,8 @@ impl Settings {
         if let Some(clock) = test_clock.filter(|clock| *clock != "test") {
             return Err(Error::invalid(format!("clock={} must be \"test\", or be left out", shown(clock))));
         }
-        deployment.replays = parameters.is_always("replay")?;
+        deployment.checks_replays = parameters.text("replay") == Some("check");
+        deployment.replays = !deployment.checks_replays && parameters.is_always("replay")?;
         deployment.crashes = parameters.is_always("crash")?;
         let settings = Self {
             engine,

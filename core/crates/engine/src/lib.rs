@@ -160,6 +160,11 @@ pub trait Engine: Send + Sync {
         false
     }
 
+    /// Whether workflows only replay what is recorded, so that a test can try new code on copies of real tasks.
+    fn checks_replays(&self) -> bool {
+        false
+    }
+
     /// The used points, if handlers crash once at each, so that a test notices effects that are not idempotent.
     #[doc(hidden)]
     fn crash_points(&self) -> Option<&crash_points::CrashPoints> {

@@ -42,6 +42,8 @@ pub enum ErrorKind {
     Internal,
     /// The task waits without a worker, and its handler is called again when the wait is over. Pass this error on, and undo nothing.
     Suspended,
+    /// The task of a workflow is cancelled or has expired. Undo its steps, and then pass this error on.
+    TaskCancelled,
 }
 
 impl ErrorKind {
@@ -60,6 +62,7 @@ impl ErrorKind {
             Self::Fenced => "fenced",
             Self::Internal => "internal",
             Self::Suspended => "suspended",
+            Self::TaskCancelled => "task_cancelled",
         }
     }
 }
@@ -99,6 +102,8 @@ pub enum ErrorCode {
     ReadOnlyUser,
     /// The primary has a write, but its replicas have not confirmed it.
     Unconfirmed,
+    /// The task of a handler that compensates is cancelled or has expired.
+    TaskCancelled,
 }
 
 /// An error of any Ponos call.

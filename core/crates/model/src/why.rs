@@ -45,6 +45,8 @@ pub enum WaitCause {
     Hung,
     /// The event loop of its worker or consumer is blocked.
     WorkerStuck,
+    /// Its workflow has left the path that earlier runs have recorded.
+    Diverged,
 }
 
 impl WaitCause {
@@ -71,6 +73,7 @@ impl WaitCause {
             Self::Child => "child",
             Self::Hung => "hung",
             Self::WorkerStuck => "worker_stuck",
+            Self::Diverged => "diverged",
         }
     }
 }

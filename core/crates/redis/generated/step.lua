@@ -4050,12 +4050,46 @@ function machine.suspend_run(task, at, seen)
   task.crashes = 0
   if not has_seen_all or is_due or header.format ~= 4 then return machine.requeue(task, 0) end
   set_state(task, 119, min(at, 2251799813685248))
-  if task.spec.at_once > 1 then release_key(task) end
+  if task.spec.at_once > 1 and get(parts_of(task) .. 'tg') then release_key(task) end
+end
+
+
+local function add_late_signals(signals, task, seen)
+  local updates = machine.summary(task).updates
+  if seen > updates then return false end
+  for update = seen + 1, updates do
+    local title = get(parts_of(task) .. 'tn' .. number(update))
+    if not title or title == '(cancel)' then return false end
+    local signal = machine.checkpoint(task, title)
+    if signal and signal.kind == 2 and signal.state == 1 then
+      signals[#signals + 1] = { title, signal.value }
+    end
+  end
+  return true
+end
+
+
+local function renumber(signals)
+  local counts = {}
+  for _, signal in ipairs(signals) do
+    local prefix = string.match(signal[1], '^(.* %(message )%d+%)$')
+    if prefix then
+      counts[prefix] = (counts[prefix] or 0) + 1
+      signal[1] = prefix .. counts[prefix] .. ')'
+    end
+  end
 end
 
 function machine.begin_again(task, restart)
-  local updates, body, signals, at = record('>I8I4c0I4', restart)
-  if updates ~= machine.summary(task).updates then return machine.requeue(task, 0) end
+  local updates, body, count, at = record('>I8I4c0I4', restart)
+  if not updates then return machine.requeue(task, 0) end
+  local signals = {}
+  for position = 1, count do
+    local title, value, behind = read('>I2c0I4c0', restart, at)
+    signals[position], at = { title, value }, behind
+  end
+  if not add_late_signals(signals, task, updates) then return machine.requeue(task, 0) end
+  if #signals > count then renumber(signals) end
   machine.clear_step_failure(task)
   local lasting = {}
   for _, part in ipairs({ 'tc', 'o' }) do lasting[part] = get(parts_of(task) .. part) or nil end
@@ -4063,11 +4097,7 @@ function machine.begin_again(task, restart)
   task.order, task.has_parts, task.crashes = stamp(), 0, 0
   put_body(task, body)
   for part, value in pairs(lasting) do put_part(task, part, value) end
-  for _ = 1, signals do
-    local title, value, behind = read('>I2c0I4c0', restart, at)
-    machine.put_checkpoint(task, title, machine.new_signal(0, value))
-    at = behind
-  end
+  for _, signal in ipairs(signals) do machine.put_checkpoint(task, signal[1], machine.new_signal(0, signal[2])) end
   machine.requeue(task, 0)
 end
 

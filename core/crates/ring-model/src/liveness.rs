@@ -21,7 +21,7 @@ pub const MAYBE_THERE: u64 = 20 * BEAT;
 
 /// What was heard of others.
 #[derive(Clone, Debug, Default)]
-pub struct Company {
+pub struct Liveness {
     heard: BTreeMap<PeerId, Heard>,
 }
 
@@ -38,7 +38,7 @@ struct Heard {
     view: Option<ViewId>,
 }
 
-impl Company {
+impl Liveness {
     /// Takes in a heartbeat of a peer in this view. Whether it says something new.
     pub fn beat(&mut self, beat: Beat, echo: Echo, view: Option<ViewId>, now: u64) -> bool {
         let id = beat.member.id;
@@ -165,7 +165,7 @@ mod tests {
     #[test]
     fn a_few_lost_heartbeats_do_not_make_a_peer_the_last_one() {
         for (leaves, silence) in [(true, THERE), (false, MAYBE_THERE)] {
-            let mut company = Company::default();
+            let mut company = Liveness::default();
             company.beat(Beat { leaves, ..OTHER }, Echo { sent: 0, heard: Some(0) }, None, 0);
             company.forget(&BTreeSet::new(), silence - 1);
             assert_eq!([silence - 1, silence].map(|now| company.is_last(1, now)), [false, true]);
@@ -178,7 +178,7 @@ mod tests {
         for (heard, is_there) in
             [(None, false), (Some(now - ECHO), false), (Some(now + 1), false), (Some(now - BEAT), true)]
         {
-            let mut company = Company::default();
+            let mut company = Liveness::default();
             company.beat(OTHER, Echo { sent: 7, heard }, None, now);
             assert_eq!((company.is_caller(2, now), company.is_there(2, now)), (true, is_there), "{heard:?}");
             assert_eq!(company.echo(2, now), Echo { sent: now, heard: Some(7) });
@@ -187,7 +187,7 @@ mod tests {
 
     #[test]
     fn a_peer_of_the_first_protocol_is_there_without_an_echo() {
-        let mut company = Company::default();
+        let mut company = Liveness::default();
         company.beat(Beat { protocol: FIRST_PROTOCOL, ..OTHER }, Echo::default(), None, 60_000);
         assert!(company.is_there(2, 60_000));
     }

@@ -57,7 +57,7 @@ use crate::data::record::{Key, Record};
 use crate::data::seen::Written;
 use crate::data::stamp::Clock;
 use crate::data::store::Partition;
-use crate::liveness::{BEAT, Company};
+use crate::liveness::{BEAT, Liveness};
 use crate::membership::layout::{Member, Sizes, Tiers};
 use crate::membership::view::{View, ViewId};
 use crate::membership::vote::{Proposal, Voter};
@@ -233,7 +233,7 @@ pub struct Peer {
     /// When the view began here, and when a majority of its members was last in it: until then it was surely the newest.
     turned: u64,
     contact: u64,
-    company: Company,
+    liveness: Liveness,
     links: relay::Links,
     delays: Delays,
     /// The next times to say that it is there, and to offer others what it has.
@@ -312,7 +312,7 @@ impl Peer {
             woke: 0,
             turned: 0,
             contact: 0,
-            company: Company::default(),
+            liveness: Liveness::default(),
             links: relay::Links::default(),
             delays: Delays::default(),
             beat: 0,
@@ -372,7 +372,7 @@ impl Peer {
         self.listings.clear();
         self.proposal = None;
         self.sync.stop();
-        self.company = Company::default();
+        self.liveness = Liveness::default();
         self.links = relay::Links::default();
         self.delays = Delays::default();
         self.awake = None;
@@ -388,7 +388,7 @@ impl Peer {
         let slept = now.here.saturating_sub(self.now.here + BEAT);
         self.now = now;
         if slept > 0 {
-            self.company.wake(slept);
+            self.liveness.wake(slept);
             self.links.direct.wake(slept);
             self.woke = now.here;
             self.forget_old_hints();
@@ -590,7 +590,7 @@ impl Peer {
     /// Whether a peer was heard of lately, or is this one.
     #[must_use]
     pub fn hears(&self, peer: PeerId) -> bool {
-        peer == self.me.id || self.company.is_there(peer, self.now.here)
+        peer == self.me.id || self.liveness.is_there(peer, self.now.here)
     }
 
     /// Whether it has all that it owns, and is not the only one that has it.

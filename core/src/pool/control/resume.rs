@@ -3,7 +3,8 @@
 use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
-use ponos_pool_model::pool::command::{Add, Command};
+use ponos_pool_model::pool::checkpoint::{StepFailure, acceptance_name};
+use ponos_pool_model::pool::command::{Add, Command, Signal};
 use ponos_pool_model::pool::inspect::why::listed;
 use ponos_pool_model::pool::records::{Hold, InBatch, Spec};
 use ponos_pool_model::pool::task::{self, Options};
@@ -17,7 +18,7 @@ impl Task {
     /// Starts a task again that is dead, parked or cancelled, with all its retries, and with another payload if there is one.
     ///
     /// Only what has failed runs again, down through its children. Then parents that have failed with it go on too. An error stays if the
-    /// handler has begun other steps after it. A cancelled task whose record is not kept begins anew.
+    /// handler has begun other steps after it. A cancelled task whose record is not kept begins anew. A diverged one is tried again.
     ///
     /// *Errors*: `Conflict` in another state, after a compensation, and for a cancelled task that is a resident or followed others;
     /// `NotFound`, `Closed`, `Timeout`, `Unavailable`. *Consistency*: not atomic; after an error, call it again.
@@ -37,6 +38,13 @@ impl Task {
             let shared = &self.shared;
             // If it has no body to keep, the engine says why it cannot be resumed.
             let (task, body) = shared.or_gone(shared.task_with_body(&self.id).await?).await?;
+            let divergence = shared.divergences(std::slice::from_ref(&task)).await?.pop().flatten();
+            if options.accept_divergence {
+                return self.accept(divergence, payload.is_some(), options).await;
+            }
+            if divergence.is_some() && payload.is_none() && options == ResumeOptions::default() {
+                return shared.apply(Command::RunNow(self.id.clone())).await.map(drop);
+            }
             let mut new_body = Bytes::new();
             if let Some(payload) = payload {
                 shared.check_size("the payload", &payload)?;
@@ -52,6 +60,23 @@ impl Task {
             Repair::new(shared).resume_one(plan, options.forget_errors).await
         };
         resumed.await.map_err(self.at("task.resume"))
+    }
+
+    async fn accept(
+        &self,
+        divergence: Option<StepFailure>,
+        has_payload: bool,
+        options: ResumeOptions,
+    ) -> Result<()> {
+        if has_payload || options != (ResumeOptions { accept_divergence: true, ..ResumeOptions::default() }) {
+            return Err(Error::invalid("accept_divergence goes with no other option, and with no payload"));
+        }
+        let divergence =
+            divergence.ok_or_else(|| Error::conflict("the task has not diverged: ask why it waits"))?;
+        let name = acceptance_name(&divergence.retried_step);
+        let signal =
+            Signal { token: self.shared.new_token(), id: self.id.clone(), name, value: Bytes::new() };
+        self.shared.apply(Command::Signal(signal)).await.map(drop)
     }
 
     /// Says what [`Task::resume_with`] would run again, and changes nothing.

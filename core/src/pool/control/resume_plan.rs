@@ -6,7 +6,9 @@ use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
 use ponos_pool_model::pool::TaskId;
-use ponos_pool_model::pool::checkpoint::{CANCEL_SIGNAL, Checkpoint, CheckpointState, awaited_by_timeout};
+use ponos_pool_model::pool::checkpoint::{
+    CANCEL_SIGNAL, CARRIED_SIGNAL, Checkpoint, CheckpointState, awaited_by_timeout,
+};
 use ponos_pool_model::pool::control::repair::{Diagnosis, Remedy, is_step};
 use ponos_pool_model::pool::durable::journal::Snapshot;
 use ponos_pool_model::pool::durable::mailbox::mailbox_of;
@@ -30,6 +32,9 @@ pub struct ResumeOptions {
     pub keep: Option<Vec<String>>,
     /// It and its children forget all stored errors, also those after which other steps have run.
     pub forget_errors: bool,
+    /// A [diverged](crate::pool::TaskState::Diverged) task goes on with the code that it has now. Steps that it has no checkpoint for run,
+    /// even if they ran under another name.
+    pub accept_divergence: bool,
 }
 
 impl ResumeOptions {
@@ -54,8 +59,8 @@ impl ResumeOptions {
         self
     }
 
-    /// Which of these checkpoints, oldest first, are forgotten.
-    fn choose(&self, stored: &[SmolStr]) -> Result<Vec<SmolStr>> {
+    /// Which of these checkpoints, oldest first, are forgotten. An `untaken` signal is only if it is named.
+    fn choose(&self, stored: &[SmolStr], untaken: &[SmolStr]) -> Result<Vec<SmolStr>> {
         let mut named = self.forget.iter().chain(&self.forget_from).chain(self.keep.iter().flatten());
         if let Some(unknown) = named.find(|name| !stored.contains(&SmolStr::new(name))) {
             let unknown = quoted(unknown);
@@ -64,9 +69,10 @@ impl ResumeOptions {
         }
         let from = stored.iter().position(|name| Some(name.as_str()) == self.forget_from.as_deref());
         let is_forgotten = |(position, name): &(usize, &SmolStr)| {
-            self.forget.iter().any(|each| each == *name)
-                || from.is_some_and(|from| *position >= from)
-                || self.keep.as_ref().is_some_and(|keep| keep.iter().all(|each| each != *name))
+            let is_named = self.forget.iter().chain(&self.forget_from).any(|each| each == *name);
+            let is_swept = from.is_some_and(|from| *position >= from)
+                || self.keep.as_ref().is_some_and(|keep| keep.iter().all(|each| each != *name));
+            is_named || (is_swept && !untaken.contains(name))
         };
         Ok(stored.iter().enumerate().filter(is_forgotten).map(|(_, name)| name.clone()).collect())
     }
@@ -129,7 +135,8 @@ impl Shared {
         let diagnosis = self.diagnose(&task).await?;
         let all = diagnosis.checkpoints();
         let checkpoints: Vec<SmolStr> = all.iter().map(|(name, _)| (*name).clone()).collect();
-        let chosen: BTreeSet<SmolStr> = options.choose(&checkpoints)?.into_iter().collect();
+        let chosen: BTreeSet<SmolStr> =
+            options.choose(&checkpoints, &diagnosis.untaken_signals())?.into_iter().collect();
         let keeps_cancel =
             diagnosis.snapshot.checkpoints.contains_key(CANCEL_SIGNAL) && !chosen.contains(CANCEL_SIGNAL);
         self.check_can_resume(&task, keeps_cancel).await?;
@@ -216,7 +223,7 @@ impl Plan {
     /// Adds a checkpoint that the caller wants forgotten.
     fn add_chosen(&mut self, name: &SmolStr, checkpoint: &Checkpoint, child: Option<&Task>) {
         // Its sender was told that it is stored, and later messages have their numbers behind it.
-        if mailbox_of(name).is_some() {
+        if mailbox_of(name).is_some() || name == CARRIED_SIGNAL {
             return;
         }
         let has_failed = matches!(checkpoint.state, CheckpointState::Failed | CheckpointState::Cancelled);

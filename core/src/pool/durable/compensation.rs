@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use ponos_handler::first_line;
 use ponos_macros::boxed;
-use ponos_model::error::{Error, Result, quoted};
+use ponos_model::error::{Error, ErrorCode, ErrorKind, Result, quoted};
 use ponos_pool_model::pool::checkpoint::{CANCEL_SIGNAL, EXPIRED, subject};
 use ponos_pool_model::pool::durable::idleness::RUNNING_BRANCH_MS;
+use ponos_pool_model::pool::durable::journal::CancelShare;
 use ponos_pool_model::pool::durable::replay::PASS_OVER_MS;
 use ponos_pool_model::pool::durable::replay::events::{CallEnd, Delivery, caught_name};
 use ponos_pool_model::pool::task::Outcome;
@@ -18,11 +19,8 @@ use crate::pool::worker::job::Job;
 use crate::pool::worker::run::Run;
 use crate::pool::worker::runner::Runner;
 
-/// The end of the error that the handler gets. By this it is recognised when the handler fails with it.
+/// The end of the error that the handler gets.
 const CANCEL_ADVICE: &str = "compensate, and then pass this error on";
-
-/// Errors of these classes only collect the errors of parallel branches.
-const ERROR_GROUP_CLASSES: [&str; 2] = ["ExceptionGroup", "AggregateError"];
 
 impl Job {
     /// Why the task ends, once a call has failed for that reason: `cancelled` or `expired`. See
@@ -39,13 +37,23 @@ impl Job {
         has_compensated(&self.run, &Err(error))
     }
 
+    /// The handler ends with an error that has its cancel in it, or that `is_only` the cancel.
+    #[doc(hidden)]
+    pub fn blame_cancel(&self, is_only: bool) {
+        self.run.journal().blame_cancel(if is_only { CancelShare::All } else { CancelShare::Some });
+    }
+
+    pub(super) fn is_cancel(error: &Error) -> bool {
+        error.has_code(ErrorCode::TaskCancelled)
+    }
+
     /// What a wait or a step fails with inside Ponos. Its call then [raises](Self::raise_cancel) the cancel.
     pub(super) fn interruption() -> Error {
-        Error::conflict(CANCEL_ADVICE)
+        Error::new(ErrorKind::TaskCancelled, CANCEL_ADVICE)
     }
 
     pub(super) fn is_interruption(error: &Error) -> bool {
-        error.message() == CANCEL_ADVICE
+        error.kind() == ErrorKind::TaskCancelled && !Self::is_cancel(error)
     }
 
     /// Whether an earlier run has chosen this call to raise the cancel.
@@ -57,6 +65,9 @@ impl Job {
     #[boxed]
     pub(super) async fn raise_cancel(&self, call: OpenCall<'_>, name: &str) -> Error {
         let raised = async {
+            if self.run.journal().is_cancel_pending() {
+                self.until_on_path(name).await?;
+            }
             self.run.journal().interrupt(name);
             self.decide_cancel().await?;
             call.end_in_order(Delivery { end: CallEnd::Interrupted, ..Delivery::default() }).await
@@ -66,7 +77,9 @@ impl Job {
         }
         self.run.journal().raise_cancel(name);
         let what = if self.cancel_cause() == Some(EXPIRED) { "has expired" } else { "is cancelled" };
-        Error::conflict(format!("the task {what}: {CANCEL_ADVICE}"))
+        // Released programs catch it as a conflict.
+        let kind = if self.is_workflow() { ErrorKind::TaskCancelled } else { ErrorKind::Conflict };
+        Error::new(kind, format!("the task {what}: {CANCEL_ADVICE}")).with_code(ErrorCode::TaskCancelled)
     }
 
     /// Waits until each branch stands at a call, so that none goes on while another compensates. Then it cancels the children.
@@ -108,7 +121,7 @@ impl Runner {
     pub(super) async fn until_branches_end(self: &Arc<Self>, run: &Arc<Run>) {
         let job = Job::new(self.clone(), run.clone()).uncounted();
         let mut last_ends = None;
-        let mut quiet_since = job.now();
+        let mut quiet_since = job.engine_time();
         loop {
             tick().await;
             job.let_language_run().await;
@@ -118,12 +131,12 @@ impl Runner {
                 return;
             }
             if has_moved || journal.is_working() || journal.replay.has_ready() {
-                quiet_since = job.now();
+                quiet_since = job.engine_time();
                 continue;
             }
             let horizon = quiet_since + RUNNING_BRANCH_MS;
             let open = journal.open_compensation(horizon).cloned();
-            if open.is_none() || job.now() > horizon {
+            if open.is_none() || job.engine_time() > horizon {
                 return journal.cut_off(open);
             }
         }
@@ -162,13 +175,13 @@ fn has_compensated(run: &Run, ended: &Result<Done, String>) -> bool {
     match ended {
         _ if journal.cancel_cause().is_none() => false,
         Ok(done) => matches!(done, Done::Result(_) | Done::Again(_)),
-        Err(error) => {
-            // The stack of any error in a compensation also quotes the cancel.
-            let is_group = ERROR_GROUP_CLASSES.iter().any(|class| first_line(error).contains(class));
-            let text = if is_group { error } else { first_line(error) };
-            text.contains(CANCEL_ADVICE)
-                && !journal.is_final(error)
-                && !journal.replay.ends_with_failed_function()
-        }
+        Err(error) => match journal.cancel_share() {
+            CancelShare::All => true,
+            CancelShare::Some => false,
+            // A handler in Rust fails with a text alone, and so does one in Go that wraps with `%v`.
+            CancelShare::Unknown => {
+                first_line(error).contains(CANCEL_ADVICE) && !journal.blames_failure(error)
+            }
+        },
     }
 }

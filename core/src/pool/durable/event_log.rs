@@ -12,6 +12,7 @@ use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
 use tokio::sync::oneshot;
 
+use super::calls::refusals::is_refusal;
 use super::records::shortened;
 use crate::pool::shared::fenced;
 use crate::pool::worker::job::Job;
@@ -24,6 +25,9 @@ const EVENTS_PER_PAGE: usize = 128;
 impl Job {
     /// Whether a crash now would repeat something that the handler has done. Its new log lines become events.
     pub(super) fn has_unstored_effects(&self) -> bool {
+        if self.runner.holds_events_back(&self.run) {
+            return false;
+        }
         let replay = &mut self.run.journal().replay;
         let has_lines = replay.has_new_lines();
         replay.log_new_lines();
@@ -45,14 +49,29 @@ impl Job {
 }
 
 impl Runner {
-    #[boxed]
+    /// The events of a workflow wait until it has caught up, because they may belong to a wrong path. No effect depends on them before.
     pub(super) async fn write_events(&self, run: &Run) -> Result<()> {
+        if self.holds_events_back(run) { Ok(()) } else { self.write_events_anyway(run).await }
+    }
+
+    fn holds_events_back(&self, run: &Run) -> bool {
+        self.is_workflow(run) && run.journal().is_behind()
+    }
+
+    #[boxed]
+    pub(super) async fn write_events_anyway(&self, run: &Run) -> Result<()> {
         let _writer = run.durable.event_writer.lock().await;
         let mut caught = Vec::new();
         let (checkpoints, events) = {
             let mut journal = run.journal();
             journal.replay.log_new_lines();
-            caught.extend(journal.replay.unstored_errors().filter(|error| error.end.is_failure()).cloned());
+            caught.extend(
+                journal
+                    .replay
+                    .unstored_errors()
+                    .filter(|error| error.end.is_failure() && !is_refusal(&error.name))
+                    .cloned(),
+            );
             (journal.checkpoints_of_unstored_errors(), journal.replay.unstored().to_vec())
         };
         let keeps = self.handlers.keeps_checkpoints(&run.task.spec.kind);
@@ -125,7 +144,8 @@ impl Runner {
         // The next run will not write these lines of the log.
         run.until(|control| control.sent_lines >= control.lines).await;
         let is_waiting = matches!(outcome, Outcome::Wait(..));
-        let is_cached = is_waiting && run.journal().log_writes(run.task.head.starts);
+        let is_cached =
+            is_waiting && !self.holds_events_back(run) && run.journal().log_writes(run.task.head.starts);
         // Without its last events, the next run is like one after a crash.
         if self.write_events(run).await.is_ok() && is_cached {
             let snapshot = run.journal().snapshot();
@@ -146,7 +166,8 @@ fn report_errors(run: &Run, attempt: &FailedAttempt, error: &str) {
             ?id,
             ?kind,
             ?name,
-            "a retry runs a failed function of once again, but not the steps that ran after its error"
+            "a retry runs a failed function of once again, but not the steps that ran after its error: \
+             to end a saga after its compensation, give the kind workflow=true"
         );
     }
     // An attempt that has only replayed will fail in the same way each time.

@@ -1,8 +1,8 @@
-//! Lets a handler act on one outcome before it gets the next.
+//! Lets a handler act on one outcome before it gets the next. Otherwise a replay could see two outcomes in another order than the first run.
 //!
-//! On an event loop, two outcomes that arrive together reach the handler's code in the order of their nesting. So the
-//! language runs a *round* between them: it gets an answer behind all earlier ones, and reports when its loop has run
-//! what those have made ready. Threads can report no such thing, and get a short pause instead.
+//! On the event loop of Python or Node, two outcomes that arrive together reach the handler's code in an order that depends on how deeply
+//! their `await`s are nested. So the binding runs a *round* between them: it gets a barrier that is queued behind all earlier results, and
+//! reports when its loop has run what those have made ready. Threads can report no such thing, and get a short pause instead.
 
 use std::time::Duration;
 

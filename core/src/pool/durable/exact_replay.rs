@@ -52,8 +52,8 @@ impl Runner {
 
     pub(super) fn is_exact(&self, run: &Run) -> bool {
         let options = self.handlers.defaults.get(run.task.spec.kind.as_str());
-        let has_exact_option =
-            options.is_some_and(|options| options.compensates || options.on_dead.is_some());
+        let has_exact_option = options
+            .is_some_and(|options| options.compensates || options.workflow || options.on_dead.is_some());
         self.named_exact_replay(run).unwrap_or_else(|| {
             has_exact_option || run.durable.rule_inputs.has_exact_call.load(Ordering::Relaxed)
         })
@@ -62,7 +62,10 @@ impl Runner {
     /// Warns once for a kind, unless the program has chosen its rules.
     fn warn_of_rule(&self, run: &Run, name: &str, message: &'static str) {
         let kind = &run.task.spec.kind;
-        if self.named_exact_replay(run).is_none() && self.pool.shared.warnings.is_first(message, kind) {
+        if self.named_exact_replay(run).is_none()
+            && !self.is_workflow(run)
+            && self.pool.shared.warnings.is_first(message, kind)
+        {
             tracing::warn!(id = ?run.task.id, ?kind, ?name, "{message}");
         }
     }
@@ -126,17 +129,26 @@ impl Job {
         self.runner.warn_of_rule(&self.run, kind, MESSAGE);
     }
 
+    /// Warns of a call of `enqueue` that may be one of an earlier run.
+    pub(super) fn warn_of_unrecognised_enqueue(&self, kind: &str) {
+        const MESSAGE: &str = "job.enqueue adds a task with the same arguments again, because the handler has read another checkpoint \
+            before it than in an earlier run: give the task a task_id, or give the kind workflow=true";
+        if self.runner.pool.shared.warnings.is_first(MESSAGE, self.kind()) {
+            tracing::warn!(id = ?self.id(), kind = ?self.kind(), name = ?kind, "{MESSAGE}");
+        }
+    }
+
     /// Whether this step may begin although its task is cancelled. A handler that waits is never run for a cancel, so it cannot count
     /// on that, and has `compensates` instead.
     pub(super) fn may_clean_up(&self, name: &str) -> bool {
-        let context = &self.run.durable.rule_inputs;
-        if !context.is_cancelled.load(Ordering::Relaxed)
+        let inputs = &self.run.durable.rule_inputs;
+        if !inputs.is_cancelled.load(Ordering::Relaxed)
             || self.runner.is_exact(&self.run)
             || self.run.journal().has_limits()
         {
             return false;
         }
-        if context.has_ignored_cancel.load(Ordering::Relaxed)
+        if inputs.has_ignored_cancel.load(Ordering::Relaxed)
             && self.runner.named_exact_replay(&self.run).is_none()
         {
             const MESSAGE: &str = "a step does not begin, because its task was cancelled during the step before: \
@@ -144,7 +156,7 @@ impl Job {
             self.runner.warn_of_rule(&self.run, name, MESSAGE);
             return false;
         }
-        context.is_cleaning_up.store(true, Ordering::Relaxed);
+        inputs.is_cleaning_up.store(true, Ordering::Relaxed);
         const MESSAGE: &str = "a step begins after its task was cancelled, so that the handler can clean up: \
             to begin none, give the kind exact_replay=true; to confirm this, exact_replay=false";
         self.runner.warn_of_rule(&self.run, name, MESSAGE);

@@ -31,6 +31,7 @@ impl DurableHooks for Run {
             if journal.has_limits() {
                 self.hold_test_clock();
             }
+            self.load_carried(&journal);
             *self.journal() = journal;
         }
         Ok(())
@@ -72,10 +73,24 @@ impl DurableHooks for Run {
     }
 
     async fn outcome_of_handler(&self, runner: &Runner, ended: Result<Done, String>) -> Outcome {
+        let action = match &ended {
+            Ok(Done::Back(_)) => None,
+            Ok(_) => Some("ends"),
+            Err(_) => {
+                self.call.status().level.is_none_or(|level| level == CancelLevel::Draining).then_some("fails")
+            }
+        };
+        if action.is_some_and(|action| runner.diverges_by(self, action)) {
+            return Outcome::Postponed(0);
+        }
+        if let Err(error) = &ended {
+            self.blame_refusals(error);
+        }
         if let Some(outcome) = runner.outcome_of_compensation(self, &ended) {
             return outcome;
         }
-        let outcome = runner.outcome(self, ended, |error| self.journal().is_final(error));
+        let outcome =
+            runner.outcome(self, ended, |error| runner.is_workflow(self) || self.journal().is_final(error));
         runner.with_late_updates(self, outcome).await
     }
 
@@ -84,8 +99,14 @@ impl DurableHooks for Run {
         let has_returned = ended.is_ok() && self.journal().suspension().is_none();
         let decided = self.control.borrow().outcome.clone();
         let is_decided = decided.is_some();
-        let outcome =
+        let mut outcome =
             decided.unwrap_or_else(|| undecided_outcome(self, ended, runner.pool.shared.engine.now()));
+        if !is_decided && runner.is_workflow(self) {
+            outcome = Box::pin(outcome_of_workflow(self, runner, outcome)).await;
+            if self.durable.divergence.get().is_some() {
+                return Conclusion { outcome, resets_failures: false };
+            }
+        }
         if !is_decided && !matches!(outcome, Outcome::Done(_) | Outcome::Again(_) | Outcome::Unstarted) {
             runner.close_event_log(self, &outcome, has_returned).await;
         }
@@ -114,6 +135,25 @@ impl DurableHooks for Run {
     fn check_command(&self, command: &Command) -> Result<()> {
         self.durable.crash.check_command(command)
     }
+}
+
+/// The outcome of a workflow's run that would otherwise end with `outcome`.
+async fn outcome_of_workflow(run: &Run, runner: &Runner, mut outcome: Outcome) -> Outcome {
+    if let Some(payload) = run.durable.again.get() {
+        outcome = run.outcome_of_handler(runner, Ok(Done::Again(payload.clone()))).await;
+    } else if runner.pool.shared.engine.checks_replays() && matches!(outcome, Outcome::Wait(..)) {
+        // Otherwise the difference would show only after the wait.
+        let journal = run.journal();
+        if journal.is_behind() {
+            run.durable.divergence.get_or_init(|| journal.describe_divergence("waits"));
+        }
+    }
+    if let Some(difference) = run.durable.divergence.get() {
+        return runner.store_divergence(run, difference).await;
+    }
+    // If this fails, so does the end of the run.
+    drop(runner.end_divergence(run).await);
+    outcome
 }
 
 /// A handler that only waits ends as if it was suspended. Any other is told to stop.

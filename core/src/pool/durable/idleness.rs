@@ -124,7 +124,7 @@ impl Job {
     }
 
     fn decide(&self, is_claim_needed: bool) -> (u64, Stop) {
-        let now = self.now();
+        let now = self.engine_time();
         // Only the engine lets a waiting task expire.
         if (1..=now).contains(&self.run.task.head.deadline) {
             return (0, Stop::Suspend);
@@ -158,7 +158,7 @@ impl Job {
         let has_stopped = journal.idle_mark() == mark
             && match stop {
                 Stop::HandOver => journal.stop(Outcome::Postponed(0)),
-                Stop::Suspend | Stop::ReleaseClaim => journal.suspend(self.now()),
+                Stop::Suspend | Stop::ReleaseClaim => journal.suspend(self.engine_time()),
             };
         if has_stopped && stop != Stop::ReleaseClaim {
             run.stop_handler();
@@ -187,7 +187,7 @@ impl Job {
     /// A waiting task counts for no limit, uses up no time limit, and survives its worker whatever its `crashes` are.
     async fn is_claim_needed(&self) -> bool {
         let task = &self.run.task;
-        let is_limited = self.run.options.time_limit.is_some() || task.spec.at_once > 1;
+        let is_limited = self.run.options.time_limit.is_some();
         if is_limited || task.head.crashes >= task.spec.crashes || self.is_in_test() {
             return true;
         }

@@ -14,7 +14,7 @@ use ponos_pool_model::pool::task::Message;
 use ponos_pool_model::pool::wire::Wire;
 
 use crate::pool::Pool;
-use crate::pool::options::TaskOptions;
+use crate::pool::options::{TaskOptions, check_name};
 use crate::pool::produce::enqueue::{NewTasks, explain_refusal};
 use crate::pool::shared::checkpoints::OLD_RELEASE;
 use crate::pool::shared::patience::Patience;
@@ -45,6 +45,23 @@ impl Task {
     /// `Timeout`, `Unavailable`. *Consistency*: when this returns, the message is stored with the task. *Cost*: one round trip.
     pub async fn notify(&self, name: &str, payload: impl Into<Bytes>) -> Result<()> {
         self.post(name, &envelope(payload.into()), None).await.map_err(self.at("task.notify"))
+    }
+
+    /// As [`Task::notify`], but the handler skips the message if it has got one with this `dedup_id` from that mailbox. When the task
+    /// begins again, it remembers the last 1,000 ids.
+    ///
+    /// *Errors*: `Invalid` for an empty id; as [`Task::notify`]. *Cost*: one round trip.
+    pub async fn notify_once(&self, name: &str, payload: impl Into<Bytes>, dedup_id: &str) -> Result<()> {
+        let mut envelope = envelope(payload.into());
+        envelope.message.id = dedup_id.into();
+        let sent = async {
+            if dedup_id.is_empty() {
+                return Err(Error::invalid("the dedup_id is empty: give one, or use notify"));
+            }
+            check_name("dedup_id", dedup_id)?;
+            self.post(name, &envelope, None).await
+        };
+        sent.await.map_err(self.at("task.notify_once"))
     }
 
     /// Sends a request to the mailbox of this name, and waits for the [answer](crate::pool::Job::answer_to), at most `timeout`.

@@ -1,5 +1,6 @@
 //! Durable functions.
 
+mod again;
 pub(super) mod branches;
 pub(crate) mod calls;
 mod compensation;
@@ -18,4 +19,6 @@ mod records;
 mod signals;
 mod state;
 pub(crate) mod suspension;
+mod tokens;
+mod workflow;
 mod writes;

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use ponos_base::time;
 use ponos_handler::Host;
 use ponos_macros::boxed;
-use ponos_model::error::Result;
+use ponos_model::error::{Result, quoted};
 use ponos_model::handler::call::must_stop;
 use ponos_pool_model::pool::checkpoint::Stored;
 use ponos_pool_model::pool::durable::replay::events::{CallEnd, Delivery, Event};
@@ -47,7 +47,7 @@ impl<'a> OpenCall<'a> {
 
     /// When it began, by the engine's clock.
     pub(super) fn began(&self) -> u64 {
-        self.job.now().saturating_sub(time::whole_ms(time::since(self.state.began)))
+        self.job.engine_time().saturating_sub(time::whole_ms(time::since(self.state.began)))
     }
 
     /// It stays open until it is [resumed](Self::resume).
@@ -65,7 +65,7 @@ impl<'a> OpenCall<'a> {
     /// For an end that the handler sees now, whatever else is due.
     pub(super) fn end_at_once(&self, end: Delivery) {
         let mut journal = self.job.run.journal();
-        journal.complete(self.state.id, end, self.job.now());
+        journal.complete(self.state.id, end, self.job.engine_time());
         journal.deliver(self.state.id);
     }
 
@@ -96,7 +96,7 @@ impl Job {
 
     /// To be called before a call begins.
     pub(super) fn note_time(&self) {
-        let running_ms = self.now().saturating_sub(self.run.task.head.at);
+        let running_ms = self.engine_time().saturating_sub(self.run.task.head.at);
         self.run.journal().replay.note_time(running_ms);
     }
 
@@ -135,6 +135,10 @@ impl Job {
             // The winner of its race may come late in a long replay.
             let is_replaying = journal.replay.ends() != ends && !journal.replay.is_live();
             waited_ms = if is_replaying { 0 } else { waited_ms + TICK_MS };
+        }
+        if self.is_workflow() {
+            self.diverge_at(&format!("waits for {}", quoted(name)));
+            return self.check_awake();
         }
         self.run.journal().replay.log(Event::Retried(name.into()));
         Ok(())
@@ -193,7 +197,7 @@ impl Job {
         if journal.has_returned() || self.run.task.is_resident() {
             return None;
         }
-        journal.complete(call, end, self.now());
+        journal.complete(call, end, self.engine_time());
         if journal.replay.next() == Next::Deliver(call) && !journal.has_lent_permit {
             journal.deliver(call);
             return None;
@@ -229,7 +233,11 @@ impl Job {
                     self.let_language_run().await;
                     self.run.journal().replay.settle(ends);
                 }
-                Next::WaitMs(limit_ms) if waited_ms >= limit_ms => self.pass_over(),
+                Next::WaitMs(limit_ms) if waited_ms >= limit_ms => {
+                    self.pass_over();
+                    // A run that has diverged still lacks its call.
+                    waited_ms = 0;
+                }
                 Next::WaitMs(_) => tokio::select! {
                     biased;
                     () = self.run.durable.wakers.order.notified() => {}
@@ -261,11 +269,17 @@ impl Job {
     }
 
     fn pass_over(&self) {
+        if self.is_workflow() && self.run.journal().replay.missing_call().is_some() {
+            let last_begun = self.run.journal().replay.last_begun().clone();
+            return self.diverge_at(&format!("begins {}", quoted(&last_begun)));
+        }
         let Some(name) = self.run.journal().replay.pass_over() else { return };
         const MESSAGE: &str = "a run does not make a call of an earlier run, which is passed over: \
-            the code has changed, the call is inside once, or it depends on something outside of once";
-        // After a deploy this is normal, but in a test the code stays the same.
-        if self.runner.pool.shared.engine.replays() {
+            the code has changed, the call is inside once, or it depends on something outside of once; \
+            to stop such a run before it has an effect, give the kind workflow=true";
+        // After a deploy this happens to many tasks.
+        let shared = &self.runner.pool.shared;
+        if shared.engine.replays() || shared.warnings.is_first(MESSAGE, &format!("{} {name}", self.kind())) {
             tracing::warn!(id = ?self.id(), kind = ?self.kind(), ?name, "{MESSAGE}");
         } else {
             tracing::info!(id = ?self.id(), kind = ?self.kind(), ?name, "{MESSAGE}");

@@ -46,13 +46,13 @@ impl Drop for Work {
 }
 
 impl Job {
-    pub(super) fn now(&self) -> u64 {
+    pub(super) fn engine_time(&self) -> u64 {
         self.runner.pool.shared.engine.now()
     }
 
     /// A pending checkpoint that begins now.
     pub(super) fn new_checkpoint(&self, kind: CheckpointKind, due: u64) -> Checkpoint {
-        Checkpoint { kind, began: self.now(), due, ..Checkpoint::default() }
+        Checkpoint { kind, began: self.engine_time(), due, ..Checkpoint::default() }
     }
 
     /// Counts work, unless the run is suspended.
@@ -82,14 +82,17 @@ impl Job {
         drop(journal);
         self.warn_of_limit();
         if !is_new {
-            let advice = "is used twice in this run: give each call a name of its own";
-            return Err(self.lasting(ErrorKind::Invalid, name, advice));
+            return Err(self.used_twice(name));
         }
         let known = self.known(name, kind)?;
         if known.is_none() {
             self.check_total_size(name, 0)?;
         }
         Ok(known)
+    }
+
+    pub(super) fn used_twice(&self, name: &str) -> Error {
+        self.lasting(ErrorKind::Invalid, name, "is used twice in this run: give each call a name of its own")
     }
 
     /// A checkpoint as the run knows it. It is an error if another kind of call has made it.
@@ -208,7 +211,7 @@ impl Job {
             self.store_events().await?;
         }
         new.checkpoint.order = self.run.task.head.fence;
-        new.checkpoint.ended = self.now();
+        new.checkpoint.ended = self.engine_time();
         let settle = move |_: &mut _, reply: Option<&Reply>| {
             let mut journal = work.run.journal();
             match reply {

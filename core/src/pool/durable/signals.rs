@@ -4,13 +4,10 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
-use ponos_pool_model::pool::checkpoint::Restart;
 use ponos_pool_model::pool::checkpoint::{
-    CANCEL_SIGNAL, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Stored,
+    CANCEL_SIGNAL, CARRIED_SIGNAL, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Stored,
 };
 use ponos_pool_model::pool::command::{Command, Reply, Signal};
-use ponos_pool_model::pool::durable::mailbox::renumber;
-use ponos_pool_model::pool::records;
 use ponos_pool_model::pool::task::Outcome;
 
 use crate::pool::options::check_name;
@@ -34,6 +31,11 @@ impl Task {
         let _pass = self.enter().await?;
         let shared = &self.shared;
         check_name("the name", name)?;
+        if name == CARRIED_SIGNAL {
+            return Err(Error::invalid(format!(
+                "the signal {CARRIED_SIGNAL:?} is reserved: choose another name"
+            )));
+        }
         if name == CANCEL_SIGNAL {
             return Err(Error::invalid(format!(
                 "the signal {CANCEL_SIGNAL:?} is reserved: cancel the task instead"
@@ -80,7 +82,7 @@ impl Runner {
             outcome = self.close_mailboxes(run).await.unwrap_or(outcome);
         }
         match outcome {
-            Outcome::Again(restart) => self.with_signals(run, restart).await,
+            Outcome::Again(restart) => self.with_carried(run, restart).await,
             Outcome::Done(_) => {
                 self.warn_of_untaken_signals(run).await;
                 outcome
@@ -89,37 +91,12 @@ impl Runner {
         }
     }
 
-    /// A task that begins again takes along the signals that it has not taken: their senders were told that they are stored.
-    #[boxed]
-    async fn with_signals(&self, run: &Run, restart: Restart) -> Outcome {
-        if self.read_updates(run).await.is_err() {
-            return Outcome::Postponed(0);
-        }
-        let has_children = run.journal().unfinished_children().next().is_some();
-        let children = if has_children {
-            self.pool.shared.live_children(&run.task).await.unwrap_or_default()
-        } else {
-            Vec::new()
-        };
-        let journal = run.journal();
-        let records::Task { id, spec, .. } = &run.task;
-        if let Some(name) = children.first() {
-            tracing::warn!(?id, kind = ?spec.kind, ?name, "a task begins again, which cancels a child: join it first, or start it detached");
-        }
-        if let Some(name) = journal.background_signal() {
-            tracing::warn!(?id, kind = ?spec.kind, ?name, "a task begins again without a signal that a parallel wait has taken");
-        }
-        let (mut signals, updates) = journal.untaken_signals();
-        renumber(&mut signals);
-        Outcome::Again(Restart { updates, signals, ..restart })
-    }
-
     /// The senders of these signals were told that they are stored.
     async fn warn_of_untaken_signals(&self, run: &Run) {
         if run.durable.wakers.updates.notified().now_or_never().is_some() {
             drop(self.read_updates(run).await);
         }
-        let (signals, _) = run.journal().untaken_signals();
+        let (signals, _) = run.untaken_signals();
         for (name, _) in signals {
             tracing::warn!(id = ?run.task.id, kind = ?run.task.spec.kind, ?name, "a task is done, and has never taken a signal");
         }

@@ -1,18 +1,19 @@
 //! What durable functions keep for each run and each worker.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::convert::Infallible;
 use std::sync::OnceLock;
+use std::sync::atomic::AtomicBool;
 
-use parking_lot::Mutex;
-use parking_lot::MutexGuard;
+use bytes::Bytes;
+use parking_lot::{Mutex, MutexGuard};
 use ponos_base::time::Instant;
 use ponos_pool_model::pool::durable::journal::Journal;
 use ponos_pool_model::pool::durable::mailbox::Envelope;
 use ponos_pool_model::pool::durable::replay::CallId;
+use ponos_pool_model::pool::task::TokenSeed;
 use smol_str::SmolStr;
-use tokio::sync::Semaphore;
-use tokio::sync::{Notify, oneshot, watch};
+use tokio::sync::{Notify, Semaphore, oneshot, watch};
 
 use super::crashes::CrashState;
 use super::exact_replay::RuleInputs;
@@ -45,6 +46,40 @@ pub(crate) struct RunState {
     pub(super) is_followed: OnceLock<()>,
     pub(super) crash: CrashState,
     pub(super) rule_inputs: RuleInputs,
+    /// How its workflow has left the recorded path.
+    pub(super) divergence: OnceLock<String>,
+    /// The payload with which its workflow has begun again.
+    pub(super) again: OnceLock<Bytes>,
+    /// What the last round has left to this one.
+    pub(super) carried: Mutex<CarriedState>,
+    /// Whether the handler has asked for a token, or has started a child.
+    pub(super) has_used_token: AtomicBool,
+    pub(super) names: Mutex<Names>,
+}
+
+/// What a run has of a task's earlier rounds: see `again.rs`.
+#[derive(Default)]
+pub(super) struct CarriedState {
+    pub(super) seed: Option<TokenSeed>,
+    /// By mailbox, the encoded messages that come before those in checkpoints.
+    pub(super) backlogs: BTreeMap<SmolStr, VecDeque<Bytes>>,
+    /// The dedup ids that the handler has got, each with its mailbox and its position among them.
+    pub(super) dedup_ids: BTreeMap<(SmolStr, SmolStr), usize>,
+}
+
+/// What a run keeps about the names of its calls.
+#[derive(Default)]
+pub(super) struct Names {
+    /// The earlier names of renamed calls, by their new ones.
+    pub(super) earlier: BTreeMap<SmolStr, SmolStr>,
+    /// How many waits with a time-out it has begun for each checkpoint.
+    pub(super) timed_waits: BTreeMap<SmolStr, usize>,
+    /// How many calls of `enqueue` it has made with each fingerprint.
+    pub(super) enqueues: BTreeMap<u64, usize>,
+    /// The calls that were refused, each with its message.
+    pub(super) refusals: Vec<(SmolStr, String)>,
+    /// The values that its workflow has given to `remember`.
+    pub(super) remembered: BTreeMap<SmolStr, Bytes>,
 }
 
 /// What the durable functions of one worker share.
@@ -56,6 +91,8 @@ pub(crate) struct WorkerState {
     pub(super) rounds: watch::Sender<Rounds>,
     /// By the number of the part.
     pub(super) journals: Mutex<BTreeMap<usize, JournalCache>>,
+    /// Whether the pool has workers of earlier releases, and when that was read.
+    pub(super) has_older_workers: Mutex<Option<(bool, Instant)>>,
 }
 
 impl Default for WorkerState {
@@ -65,6 +102,7 @@ impl Default for WorkerState {
             line_for_permits: tokio::sync::Mutex::default(),
             rounds: watch::Sender::default(),
             journals: Mutex::default(),
+            has_older_workers: Mutex::default(),
         }
     }
 }
@@ -102,7 +140,10 @@ pub(super) struct RunningFunction {
 /// How far a handler has read a mailbox of its task.
 #[derive(Default)]
 pub(super) struct MailboxCursor {
+    /// How many messages it has taken from checkpoints.
     pub(super) taken: u64,
+    /// Whether it has got any message.
+    pub(super) has_got_one: bool,
     /// The last message, if it is a request without an answer.
     pub(super) request: Option<Envelope>,
 }

@@ -127,7 +127,7 @@ impl Job {
             // A handler without a claim has not been told of its suspension yet.
             self.check_awake().inspect_err(|_| self.run.stop_handler())?;
             self.check_open()?;
-            let now = self.now();
+            let now = self.engine_time();
             let due = {
                 let mut journal = self.run.journal();
                 if journal.is_over(wait, now) {
@@ -145,7 +145,7 @@ impl Job {
                 biased;
                 () = self.cancelled() => return self.check_open().and_then(|()| Err(fenced())),
                 () = outcomes => {}
-                _ = time::sleep_by(|| self.now(), time::after(Duration::from_millis(due.saturating_sub(now)))), if due < NEVER => {}
+                _ = time::sleep_by(|| self.engine_time(), time::after(Duration::from_millis(due.saturating_sub(now)))), if due < NEVER => {}
             }
         }
     }
@@ -209,6 +209,7 @@ impl Job {
         }
         let work = self.work(name)?;
         self.let_enqueues_catch_up().await;
+        self.until_on_path(name).await?;
         {
             let mut journal = self.run.journal();
             if journal.is_cancel_pending() && !journal.is_spared(name) {
@@ -235,7 +236,7 @@ impl Job {
 
     /// Gives the task to another worker as soon as its running functions have stored their results.
     #[boxed]
-    async fn hand_over(&self) -> Result<()> {
+    pub(super) async fn hand_over(&self) -> Result<()> {
         let stopped = async {
             loop {
                 let changed = self.run.durable.wakers.work.notified();

@@ -118,16 +118,34 @@ impl Shared {
     #[boxed]
     pub(crate) async fn census(&self) -> Result<Census> {
         let others = try_join_all(DUE.map(|state| self.read_state(state)));
-        let (mut census, (ready, unread), others) =
-            tokio::try_join!(biased; self.census_of_runs(), self.ready_queues(), others)?;
+        let (mut census, (ready, unread), others, expired) = tokio::try_join!(biased; self.census_of_runs(), self.ready_queues(), others, self.expired_tasks())?;
         let now = self.engine.now();
         census.unexamined += unread + others.iter().map(|read| read.unread).sum::<u64>();
         census.cohorts.extend(ready);
         // A task that follows others is not due yet.
         let wait = |task: &Task| if task.head.state == State::Blocked { Some(0) } else { task.waited(now) };
-        let tasks = others.into_iter().flat_map(|read| read.tasks);
+        let tasks = others.into_iter().flat_map(|read| read.tasks).chain(expired);
         census.cohorts.extend(gather(tasks.filter_map(|task| wait(&task).map(|wait| (task, wait)))));
         Ok(census)
+    }
+
+    /// The tasks that wait for a later time, although their deadline has passed. Only a worker can end them, or run their compensation.
+    async fn expired_tasks(&self) -> Result<Vec<Task>> {
+        let now = self.engine.now();
+        // Workers fire timers at once, so more than a few are due only while none runs.
+        let mut timers = self.range(keys::TIMERS, keys::TIMERS, STEP).await?;
+        if timers.len() == STEP && keys::split(keys::TIMERS, &timers[STEP - 1]).0 <= now {
+            timers = self.range(keys::TIMERS, keys::TIMERS, PAGE).await?;
+        }
+        let expired = timers.iter().filter_map(|entry| match keys::split(keys::TIMERS, entry) {
+            (at, [timer, id @ ..]) if at <= now && *timer == keys::Timer::Deadline as u8 => {
+                Some(keys::text(id))
+            }
+            _ => None,
+        });
+        let mut tasks = self.tasks(&expired.collect::<Vec<_>>()).await?;
+        tasks.retain(|task| task.head.state.is_timed() && task.head.at > now);
+        Ok(tasks.into_iter().map(Task::due_by_deadline).collect())
     }
 
     /// A census of the running tasks alone. Those of dead workers are its cohorts: nobody takes over from the last workers that die.

@@ -110,13 +110,16 @@ impl Shared {
         let tasks = self.with_groups(tasks).await?;
         for task @ records::Task { head, spec, .. } in &tasks {
             let mut next = || if head.has_parts { parts.next().flatten() } else { None };
-            let error = self.current_error(task, &mut next);
+            let [own_error, step_failure] = [next(), next()];
+            let has_diverged = Self::divergence(task, step_failure.clone()).is_some();
+            let mut errors = [own_error, step_failure].into_iter();
+            let error = self.current_error(task, || errors.next().flatten());
             let progress = next();
             let is_compensating = next().is_some() && !head.state.has_ended();
             let is_blocked = head.state == State::Blocked && !spec.ends_batch();
             let reason =
                 if is_blocked { self.dead_predecessor(task).await? } else { reason(task, error.as_deref()) };
-            let state = TaskState::of(head.state);
+            let state = if has_diverged { TaskState::Diverged } else { TaskState::of(head.state) };
             infos.push(TaskInfo {
                 kind: spec.kind.to_string(),
                 version: spec.version,

@@ -13,5 +13,6 @@ pub(super) mod limits;
 pub(super) mod log;
 mod metrics;
 pub(super) mod overview;
+mod replay_check;
 mod why;
 pub(super) mod workers;

@@ -82,6 +82,9 @@ impl Shared {
     #[boxed]
     async fn with_checkpoints(&self, task: &records::Task, mut context: WaitContext) -> Result<WaitContext> {
         if task.head.state == State::Waiting {
+            let divergence = self.divergences(std::slice::from_ref(task)).await?.pop().flatten();
+            context.divergence =
+                divergence.map(|failure| String::from_utf8_lossy(&failure.error).into_owned());
             let snapshot = self.snapshot(task).await?;
             let all =
                 snapshot.checkpoints.iter().map(|(name, stored)| (name.clone(), stored.checkpoint.clone()));

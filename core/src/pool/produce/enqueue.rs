@@ -221,7 +221,7 @@ impl Pool {
     }
 
     /// Adds tasks. If they were there, or another task has got the payload, it returns the id of that task.
-    pub(super) async fn add(&self, new: &NewTasks, add: Add) -> Result<Option<TaskId>> {
+    pub(crate) async fn add(&self, new: &NewTasks, add: Add) -> Result<Option<TaskId>> {
         let has_own_id = new.options.id.is_some();
         let add = new.marked(add);
         let first = add.tasks.first().map(|(id, _)| id.clone());

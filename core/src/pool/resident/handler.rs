@@ -195,7 +195,7 @@ impl Resident {
             control.mail.turns = number + 1;
             control.outcome = control.outcome.take().or(last);
             runner.clone().tasks.spawn(async move {
-                runner.press_to_stop(&run);
+                runner.restart_stop_grace(&run);
                 for (message, _) in messages.into_iter().filter(|(message, _)| message.asks) {
                     let said =
                         answers.iter().find(|(to, _)| *to == message.id).map(|(_, said)| said.to_vec());

@@ -1,5 +1,6 @@
-//! A worker's copy of a resident's inbox. It is fetched as soon as the engine signals updates, so a request to stop also reaches a
-//! handler that never asks for messages.
+//! A worker's copy of the inbox of a resident, which is an actor. Its handler takes the messages in batches, called turns, and the engine
+//! *accepts* a turn by storing its effects. The copy is fetched as soon as the engine signals a change, so a request to stop also reaches
+//! a handler that never asks for messages.
 
 use std::collections::VecDeque;
 use std::convert::Infallible;
@@ -101,13 +102,13 @@ impl Runner {
             mail.drains |= cancelled;
             mail.stops = inbox.stopping && mail.next == inbox.next;
         });
-        self.press_to_stop(run);
+        self.restart_stop_grace(run);
         Ok(())
     }
 
     /// Gives a resident that was stopped the grace for its next turn. So one that works through its messages is not cut short,
     /// and one that never asks for them ends.
-    pub(super) fn press_to_stop(&self, run: &Run) {
+    pub(super) fn restart_stop_grace(&self, run: &Run) {
         let mut has_messages = true;
         run.control.send_if_modified(|control| {
             let is_pressed = control.mail.stops && !control.mail.drains;

@@ -69,6 +69,37 @@ impl Shared {
         StepFailure::decode(stored).filter(|failure| goes_on && failure.is_current(self.engine.now()))
     }
 
+    /// How a waiting task has left the recorded path of its workflow. `stored` is its part with the failure of a step.
+    pub(crate) fn divergence(task: &records::Task, stored: Option<Bytes>) -> Option<StepFailure> {
+        let failure = StepFailure::decode(stored?)?;
+        (task.head.state == State::Waiting && failure.is_divergence()).then_some(failure)
+    }
+
+    /// The same for each of several tasks.
+    pub(crate) async fn divergences(&self, tasks: &[records::Task]) -> Result<Vec<Option<StepFailure>>> {
+        let mut divergences = Vec::with_capacity(tasks.len());
+        for tasks in tasks.chunks(ERRORS) {
+            let keys: Vec<_> = tasks.iter().map(|task| keys::parts(task).then(part::STEP_FAILURE)).collect();
+            divergences.extend(
+                tasks.iter().zip(self.get(&keys).await?).map(|(task, stored)| Self::divergence(task, stored)),
+            );
+        }
+        Ok(divergences)
+    }
+
+    /// They are in the index of the tasks with a failing step.
+    pub(crate) async fn diverged_tasks(&self) -> Result<Vec<records::Task>> {
+        let prefix = keys::failing("");
+        let mut diverged = Vec::new();
+        for entries in self.entries(&prefix).await?.chunks(ERRORS) {
+            let ids: Vec<_> = entries.iter().map(|entry| keys::text(&entry[prefix.len()..])).collect();
+            let tasks = self.tasks(&ids).await?;
+            let divergences = self.divergences(&tasks).await?;
+            diverged.extend(tasks.into_iter().zip(divergences).filter_map(|(task, it)| it.and(Some(task))));
+        }
+        Ok(diverged)
+    }
+
     /// The errors of several tasks, with the reasons for which they were given up. It is empty for a task that has neither.
     pub(crate) async fn errors(&self, tasks: &[records::Task]) -> Result<Vec<String>> {
         let mut errors = Vec::with_capacity(tasks.len());

@@ -93,3 +93,10 @@ impl Shared {
         self.engine.now().saturating_sub(time::whole_ms(self.options.lease))
     }
 }
+
+/// Whether a worker is of a release before this one.
+pub(crate) fn is_before(member: &Member, release: &str) -> bool {
+    let numbers =
+        |version: &str| -> Vec<u32> { version.split(['.', '-']).map_while(|it| it.parse().ok()).collect() };
+    member.process.as_ref().is_none_or(|process| numbers(&process.version) < numbers(release))
+}

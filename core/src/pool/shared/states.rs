@@ -28,6 +28,9 @@ pub enum TaskState {
     Cancelled,
     /// Its handler sleeps, or waits for a signal or a child task. It holds no worker.
     Waiting,
+    /// Its [workflow](crate::pool::KindOptions::workflow()) has left the path of earlier runs, and has stopped before any effect.
+    /// It waits for other code, or for an operator. Counts and filters of waiting tasks include it.
+    Diverged,
 }
 
 impl TaskState {
@@ -44,6 +47,7 @@ impl TaskState {
             Self::Dead => "dead",
             Self::Cancelled => "cancelled",
             Self::Waiting => "waiting",
+            Self::Diverged => "diverged",
         }
     }
 }
@@ -60,7 +64,7 @@ impl TaskState {
             Self::Done => &[State::Done],
             Self::Dead => &[State::Dead],
             Self::Cancelled => &[State::Cancelled],
-            Self::Waiting => &[State::Waiting],
+            Self::Waiting | Self::Diverged => &[State::Waiting],
         }
     }
 
@@ -79,13 +83,16 @@ impl TaskState {
     }
 
     pub(crate) const fn waits(self) -> bool {
-        matches!(self, Self::Queued | Self::Delayed | Self::Retrying | Self::Waiting)
+        matches!(self, Self::Queued | Self::Delayed | Self::Retrying | Self::Waiting | Self::Diverged)
     }
 }
 
 impl Shared {
     /// The first tasks in a state.
     pub(crate) async fn first_tasks(&self, state: TaskState, most: usize) -> Result<Vec<records::Task>> {
+        if state == TaskState::Diverged {
+            return Ok(self.diverged_tasks().await?.into_iter().take(most).collect());
+        }
         let mut found = Vec::new();
         for state in state.stored() {
             let visit = self.each_task_up_to(*state, most - found.len(), |task| {

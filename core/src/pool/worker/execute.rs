@@ -22,10 +22,10 @@ use tracing::Instrument;
 use super::done::Done;
 use super::hooks::{Change, Conclusion, DurableHooks, ResidentHooks};
 use super::job::Job;
+use super::observations::verdict;
 use super::run::{Run, SharedRun};
 use super::runner::{Runner, State};
 use super::scheduler::LARGE_BODY_BYTES;
-use super::upkeep::observations::verdict;
 use crate::pool::shared::reads::unreadable;
 
 /// How much the timers of two languages may differ.

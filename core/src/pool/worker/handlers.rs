@@ -157,7 +157,21 @@ impl Handlers {
     }
 
     pub(crate) fn compensates(&self, kind: &str) -> bool {
-        self.defaults.get(kind).is_some_and(|options| options.compensates)
+        self.defaults.get(kind).is_some_and(|options| options.compensates || options.workflow)
+    }
+
+    pub(crate) fn is_workflow(&self, kind: &str) -> bool {
+        self.defaults.get(kind).is_some_and(|options| options.workflow)
+    }
+
+    /// Refuses handlers that may have effects outside of steps, for a worker that only replays.
+    pub(super) fn check_all_are_workflows(&self) -> Result<()> {
+        match self.kinds.keys().find(|kind| !self.is_workflow(kind)) {
+            Some(kind) => Err(Error::invalid(format!(
+                "with replay=check a worker runs only workflows: declare the kind {kind:?} as one, or leave it out"
+            ))),
+            None => Ok(()),
+        }
     }
 
     pub(crate) fn cancels_on_stop(&self, kind: &str) -> bool {

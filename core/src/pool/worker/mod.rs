@@ -11,6 +11,7 @@ pub(super) mod hooks;
 pub(super) mod job;
 pub(super) mod lending;
 mod membership;
+pub(crate) mod observations;
 mod pushes;
 pub(super) mod run;
 pub(super) mod runner;
@@ -83,6 +84,9 @@ impl Pool {
             }
             options.check()?;
             handlers.check()?;
+            if self.shared.engine.checks_replays() {
+                handlers.check_all_are_workflows()?;
+            }
             Supervisor::begin(self, handlers, options, host).await
         };
         begun.await.map_err(|error: Error| error.at("pool.work", self.name()))

@@ -47,6 +47,8 @@ pub struct Deployment {
     pub skips_verify: bool,
     /// Whether a task is suspended after each checkpoint (`replay=always`, embedded only).
     pub replays: bool,
+    /// Whether workflows only replay, and begin nothing new (`replay=check`, embedded only).
+    pub checks_replays: bool,
     /// Whether handlers crash once at each point (`crash=always`, embedded only).
     pub crashes: bool,
     /// The file of a `sqlite://` URL.
@@ -211,6 +213,7 @@ impl Parts<'_> {
             tls_name: parameters.text("tls_name").map(str::to_owned),
             skips_verify: flag(parameters, "tls_verify")? == Some(false),
             replays: false,
+            checks_replays: false,
             crashes: false,
             sqlite: None,
             postgres: None,

@@ -52,7 +52,7 @@ pub(super) fn read<'a>(
 /// The path behind the scheme, and whether it is ambiguous.
 fn file_path(written: &str) -> Result<(String, bool)> {
     let path = written.strip_prefix("//").unwrap_or(written);
-    refuse_slips(path)?;
+    refuse_likely_typos(path)?;
     let path = percent_decode_str(path).decode_utf8().unwrap_or_else(|_| path.into());
     let bare = path.trim_start_matches('/');
     if bare.is_empty() || bare == ":memory:" {
@@ -73,7 +73,7 @@ fn file_path(written: &str) -> Result<(String, bool)> {
 }
 
 /// Refuses what is a valid name of a file, but would create an empty one by mistake. A percent escape still allows such a name.
-fn refuse_slips(path: &str) -> Result<()> {
+fn refuse_likely_typos(path: &str) -> Result<()> {
     let is_parameter = |part: &str| {
         part.split_once('=').is_some_and(|(name, _)| [COMMON, PARAMETERS].concat().contains(&name))
     };

@@ -49,6 +49,7 @@ pub struct StoredEngine {
     /// Whether other processes use the store too. Then consumers need leases.
     is_shared: bool,
     replays: bool,
+    checks_replays: bool,
     crashes: bool,
     /// Something that the client keeps alive while it is open; absent once it is closed.
     open: Mutex<Option<Arc<dyn Any + Send + Sync>>>,
@@ -75,6 +76,7 @@ impl StoredEngine {
             limits,
             is_shared,
             replays: false,
+            checks_replays: false,
             crashes: false,
             open: Mutex::new(Some(store)),
             upkeep,
@@ -92,6 +94,13 @@ impl StoredEngine {
     #[doc(hidden)]
     pub const fn replaying(mut self, replays: bool) -> Self {
         self.replays = replays;
+        self
+    }
+
+    /// See [`Engine::checks_replays`].
+    #[doc(hidden)]
+    pub const fn checking_replays(mut self, checks_replays: bool) -> Self {
+        self.checks_replays = checks_replays;
         self
     }
 
@@ -151,6 +160,10 @@ impl Engine for StoredEngine {
 
     fn replays(&self) -> bool {
         self.replays
+    }
+
+    fn checks_replays(&self) -> bool {
+        self.checks_replays
     }
 
     fn crash_points(&self) -> Option<&CrashPoints> {

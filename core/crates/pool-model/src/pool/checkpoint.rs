@@ -18,11 +18,16 @@ pub const MAX_BYTES: usize = 16 << 20;
 
 /// The signal by which a cancel or an expiry reaches a task that compensates. Its value is one of the next two.
 pub const CANCEL_SIGNAL: &str = "(cancel)";
+/// The signal with which a task that begins again takes its [unread messages](super::durable::mailbox::Carried) along.
+pub const CARRIED_SIGNAL: &str = "(carried)";
+/// How the name of a divergence begins. A checkpoint of that name ends it, and so does an operator's [signal](acceptance_name).
+pub const DIVERGENCE_PREFIX: &str = "(divergence ";
 /// A program or an operator has cancelled the task.
 pub const CANCELLED: &str = "cancelled";
 /// Its deadline has passed.
 pub const EXPIRED: &str = "expired";
 
+const SUBJECT_START: &str = "the checkpoint ";
 const TIMEOUT_INFIX: &str = " (timeout ";
 
 /// What makes the value of a checkpoint.
@@ -150,7 +155,7 @@ structs! {
 
     /// How a task begins again.
     pub struct Restart {
-        /// The [`Summary::updates`] at which `signals` were read. If there is more, the handler runs once more instead.
+        /// The [`Summary::updates`] at which `signals` were read. The engine adds the signals that have come since.
         pub updates: u64,
         /// The new body.
         pub body: Bytes,
@@ -221,7 +226,14 @@ impl Checkpoint {
 /// How the error of a checkpoint begins.
 #[must_use]
 pub fn subject(name: &str) -> String {
-    format!("the checkpoint {}", quoted(name))
+    format!("{SUBJECT_START}{}", quoted(name))
+}
+
+/// Whether a text has the error of this checkpoint. Behind the start of that error, a line only quotes others, such as those of a child.
+#[must_use]
+pub fn is_subject_of(text: &str, name: &str) -> bool {
+    let subject = subject(name);
+    text.lines().any(|line| line.find(SUBJECT_START).is_some_and(|start| line[start..].starts_with(&subject)))
 }
 
 /// The checkpoint of a time-out of the wait for another one. A handler may wait again, so they are counted.
@@ -236,7 +248,13 @@ pub fn start_name(child: &str) -> String {
     format!("{child} (start)")
 }
 
-/// The awaited checkpoint in such a name.
+/// The signal by which an operator accepts the divergence with this name.
+#[must_use]
+pub fn acceptance_name(divergence: &str) -> SmolStr {
+    smol_str::format_smolstr!("{divergence} accepted")
+}
+
+/// The awaited checkpoint in the name of a time-out.
 #[must_use]
 pub fn awaited_by_timeout(name: &str) -> Option<&str> {
     name.rsplit_once(TIMEOUT_INFIX).map(|(awaited, _)| awaited)
@@ -245,6 +263,12 @@ pub fn awaited_by_timeout(name: &str) -> Option<&str> {
 impl StepFailure {
     /// For how long operators see an error that the handler has gone past.
     const CAUGHT_ERROR_VISIBLE_MS: u64 = 1_800_000;
+
+    /// Whether it says that a workflow has left its recorded path.
+    #[must_use]
+    pub fn is_divergence(&self) -> bool {
+        self.retried_step.starts_with(DIVERGENCE_PREFIX)
+    }
 
     /// Whether operators still see it.
     #[must_use]

@@ -393,6 +393,8 @@ pub mod part {
     pub const CLOSED: &[u8] = b"tf";
     /// The workers that could not read the task.
     pub const DECLINED: &[u8] = b"td";
+    /// There once the task has started a child with its own key. It then gives up that key while it waits.
+    pub const SHARES_KEY: &[u8] = b"tg";
     /// There once a resident has reported that it is ready. Its value means nothing.
     pub const READY: &[u8] = b"ta";
     /// With a number: a message to a resident.

@@ -653,6 +653,15 @@ impl Task {
         }
     }
 
+    /// Moves the time that it waits for to its deadline, if that comes first. Only a worker lets a task expire, so it then waits for one.
+    #[must_use]
+    pub fn due_by_deadline(mut self) -> Self {
+        if self.head.state.is_timed() && self.head.deadline > 0 {
+            self.head.at = self.head.at.min(self.head.deadline);
+        }
+        self
+    }
+
     /// How it is kept apart from others after crashes. A resident never ends, so it cannot take turns with them.
     #[must_use]
     pub fn suspicion(&self) -> Suspicion {

@@ -353,9 +353,34 @@ impl Template {
 }
 
 structs! {
+    /// What the idempotency keys of a task follow from, in place of its id and the time at which it was added. A repeat of the call that
+    /// has added the task, or has let it begin again, gives the same seed.
+    #[derive(Copy)]
+    pub struct TokenSeed {
+        /// A hash of the caller's token.
+        pub hash: u64,
+        /// When the caller has made it; 0 for no seed.
+        pub issued_at: u64,
+        /// Always 0. A seed is at the end of a spec, whose last byte says whether its task has an own id.
+        pub end: u8,
+    }
+}
+
+impl TokenSeed {
+    /// The longest time between making a seed and storing its task.
+    const MAX_AGE_MS: u64 = 30_000;
+
+    /// Whether it was made for this round of the task. A worker of release 0.4.0 that lets a task begin again leaves the old seed.
+    #[must_use]
+    pub const fn is_for(&self, task: &Task) -> bool {
+        self.issued_at > 0 && self.issued_at.abs_diff(task.head.order / 1_000) <= Self::MAX_AGE_MS
+    }
+}
+
+structs! {
     /// A message to a resident.
     pub struct Message {
-        /// Its id; of a request, the address of the answer.
+        /// Its id; of a request, the address of the answer. In a mailbox, any other message has its dedup id here.
         pub id: SmolStr,
         /// Whether it is a request.
         pub asks: bool,

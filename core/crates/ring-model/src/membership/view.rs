@@ -251,7 +251,7 @@ impl View {
         self.lost.contains(&peer) || (!self.newest().has(peer) && is_replaced())
     }
 
-    /// Those of which somebody has said so.
+    /// The members that an operator or an authority has declared lost.
     #[must_use]
     pub const fn lost(&self) -> &BTreeSet<PeerId> {
         &self.lost

@@ -62,8 +62,8 @@ impl Peer {
             checked += self.sweep(partition);
         }
         let ring = self.view_id().map(|view| view.ring);
-        let is_here = |id| self.company.view(id).map(|view| view.ring) == ring;
-        let told = self.company.there(self.now.here).filter(|beat| is_here(beat.member.id));
+        let is_here = |id| self.liveness.view(id).map(|view| view.ring) == ring;
+        let told = self.liveness.there(self.now.here).filter(|beat| is_here(beat.member.id));
         let own = self.eviction.unswept.is_empty().then(|| self.needed_horizon()).flatten();
         if let Some(horizon) = told.filter_map(|beat| beat.horizon).chain(own).max()
             && horizon > self.eviction.horizon

@@ -47,10 +47,10 @@ impl Peer {
             self.out.push(Output::Announce(message));
         }
         if is_time {
-            self.company.forget(&peers, now);
+            self.liveness.forget(&peers, now);
             self.links.direct.forget(&peers, now);
         }
-        peers.extend(self.company.callers(now).map(|beat| beat.member.id).chain([self.me.id]));
+        peers.extend(self.liveness.callers(now).map(|beat| beat.member.id).chain([self.me.id]));
         // A member that leaves sees by this that the hand-over makes progress.
         let load = Load { incoming: self.incoming() as u32, ..Load::UNKNOWN };
         peers.into_iter().for_each(|peer| self.beat_to(peer, Beat { load, ..hello }));
@@ -71,8 +71,8 @@ impl Peer {
 
     /// Takes in a heartbeat. A new caller gets its echo at once, so that both are there for each other after two round trips.
     pub(super) fn take_beat(&mut self, from: PeerId, beat: Beat, echo: Echo, theirs: Option<ViewId>) {
-        let is_new = !self.company.is_caller(from, self.now.here);
-        self.has_updates |= self.company.beat(beat, echo, theirs, self.now.here);
+        let is_new = !self.liveness.is_caller(from, self.now.here);
+        self.has_updates |= self.liveness.beat(beat, echo, theirs, self.now.here);
         if is_new && from != self.me.id {
             self.beat_to(from, self.hello());
         }
@@ -88,7 +88,7 @@ impl Peer {
         let mine = self.view_id();
         let is_same_ring = theirs.map(|view| view.ring) == mine.map(|view| view.ring);
         // The ring of a client may have ended: no peer takes its view, and it gets theirs.
-        let is_client = self.company.last(from).is_some_and(|beat| beat.is_client);
+        let is_client = self.liveness.last(from).is_some_and(|beat| beat.is_client);
         let tells = if self.rules.is_client {
             is_same_ring && theirs < mine
         } else {

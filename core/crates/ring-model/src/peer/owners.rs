@@ -25,7 +25,7 @@ impl Peer {
 
     /// Whether a peer has missed no heartbeat. Callers pass over a peer sooner than the ring suspects it, because they wait for it.
     pub(super) fn is_responsive(&self, peer: PeerId) -> bool {
-        peer == self.me.id || self.company.heard(peer).is_some_and(|at| self.now.here <= at + 2 * BEAT)
+        peer == self.me.id || self.liveness.heard(peer).is_some_and(|at| self.now.here <= at + 2 * BEAT)
     }
 
     fn delay(&self, peer: PeerId) -> u64 {
@@ -58,7 +58,7 @@ impl Peer {
     /// Whether a peer has reached its memory limit. The last word of a silent one stops no write.
     #[must_use]
     pub fn is_full(&self, peer: PeerId) -> bool {
-        self.company.last(peer).is_some_and(|beat| beat.lacks_memory) && self.hears(peer)
+        self.liveness.last(peer).is_some_and(|beat| beat.lacks_memory) && self.hears(peer)
     }
 
     /// Whether no owner of a key is [full](Peer::is_full).

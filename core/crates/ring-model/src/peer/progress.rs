@@ -25,7 +25,7 @@ impl Peer {
         let Some(view) = self.view.as_ref().filter(|view| !view.is_moving()) else { return false };
         let layout = view.newest();
         let is_sound = |id| {
-            let is_synced = self.company.synced(id, view.id().ring) >= Some(layout.number());
+            let is_synced = self.liveness.synced(id, view.id().ring) >= Some(layout.number());
             self.hears(id) && is_synced && !self.leaves(id)
         };
         let mut others = layout.members().iter().map(|member| member.id).filter(|id| *id != self.me.id);
@@ -65,7 +65,7 @@ impl Peer {
         // A client may have come after they fell silent: it takes the word of a member.
         let is_told = self.rules.is_client && self.callers().any(|beat| beat.load.is_waiting);
         let is_silent = |id: &PeerId| {
-            let heard = self.company.heard(*id).or(self.awake).unwrap_or(now);
+            let heard = self.liveness.heard(*id).or(self.awake).unwrap_or(now);
             let is_long = now >= heard + silence || (is_told && !self.hears(*id));
             *id != self.me.id && is_long && !view.is_lost(*id)
         };
@@ -86,13 +86,13 @@ impl Peer {
 
     /// All whose heartbeats arrive, with what they have said last.
     pub fn callers(&self) -> impl Iterator<Item = &Beat> {
-        self.company.callers(self.now.here).filter(|beat| beat.member.id != self.me.id)
+        self.liveness.callers(self.now.here).filter(|beat| beat.member.id != self.me.id)
     }
 
     /// What a peer has said last.
     #[must_use]
     pub fn last_beat(&self, peer: PeerId) -> Option<&Beat> {
-        self.company.last(peer)
+        self.liveness.last(peer)
     }
 
     /// Its figures, for clients.

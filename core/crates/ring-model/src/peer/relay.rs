@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use super::super::PeerId;
 use super::super::message::{Beat, Body, Message};
 use super::{Output, Peer};
-use crate::liveness::{BEAT, Company, THERE};
+use crate::liveness::{BEAT, Liveness, THERE};
 
 /// Through how many members a heartbeat goes while no relay is known. The next heartbeat tries the next ones.
 const MAX_RELAYS_PER_HEARTBEAT: usize = 3;
@@ -18,7 +18,7 @@ const MAX_RELAYS_PER_HEARTBEAT: usize = 3;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Links {
     /// The heartbeats that have come without a relay.
-    pub(super) direct: Company,
+    pub(super) direct: Liveness,
     /// By sender and relay: when the last heartbeat has come that way.
     relayed: BTreeMap<(PeerId, PeerId), u64>,
 }
@@ -44,14 +44,14 @@ impl Peer {
     pub(super) fn probe_indirectly(&mut self, peer: PeerId, hello: Beat) {
         let now = self.now.here;
         // A link that is new needs a moment for its first heartbeats.
-        let is_new = self.company.heard(peer).is_none() && self.silence(peer) < THERE;
+        let is_new = self.liveness.heard(peer).is_none() && self.silence(peer) < THERE;
         // Clients and peers that join find a relay themselves.
         let is_wanted = self.is_member(peer) || (self.is_member(self.me.id) && self.relay_to(peer).is_some());
         if self.is_linked(peer) || is_new || !is_wanted {
             return;
         }
         for relay in self.relay_to(peer).map_or_else(|| self.next_probes(), |relay| vec![relay]) {
-            let beat = self.message(Body::Beat(hello, self.company.echo(peer, now)));
+            let beat = self.message(Body::Beat(hello, self.liveness.echo(peer, now)));
             self.send(relay, Body::Relay(peer, Box::new(beat)));
         }
     }

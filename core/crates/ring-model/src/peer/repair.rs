@@ -21,7 +21,7 @@ impl Peer {
         self.sync.go_on(
             &view,
             now,
-            |peer| self.company.is_there(peer, now),
+            |peer| self.liveness.is_there(peer, now),
             |id, owner| view.skips(id, owner),
         );
         if now >= self.offer {

@@ -68,7 +68,7 @@ fn neither_old_heartbeats_nor_a_new_view_are_contact_with_the_ring() {
     let members = view.oldest().members();
     for &member in members {
         let beat = Beat { member, ..peer.hello() };
-        peer.company.beat(beat, Echo { sent: 1_000, heard: Some(1_000) }, peer.view_id(), 1_000);
+        peer.liveness.beat(beat, Echo { sent: 1_000, heard: Some(1_000) }, peer.view_id(), 1_000);
     }
     peer.step(peer.now, Input::Tick);
     assert_eq!(peer.contact, 1_000);

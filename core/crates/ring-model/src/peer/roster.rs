@@ -171,13 +171,13 @@ impl Peer {
 
     /// Whether messages pass both ways. After a long pause of this process that needs a new echo: the other may have given it up.
     pub(super) fn is_in_touch(&self, id: PeerId) -> bool {
-        let is_echoed = self.company.echoed(id).is_some_and(|at| self.now.here < at + MAYBE_THERE * 2 / 3);
+        let is_echoed = self.liveness.echoed(id).is_some_and(|at| self.now.here < at + MAYBE_THERE * 2 / 3);
         id == self.me.id || (is_echoed && self.hears(id))
     }
 
     fn review_contact(&mut self, id: PeerId) {
         let (now, is_in_touch, version) = (self.now.here, self.is_in_touch(id), self.roster.own.version());
-        let beat = self.company.last(id).map(|beat| (beat.protocol, beat.announced));
+        let beat = self.liveness.last(id).map(|beat| (beat.protocol, beat.announced));
         let is_forgotten =
             beat.is_none() && id != self.me.id && self.view.as_ref().is_none_or(|view| !view.has(id));
         let is_gone = is_forgotten || beat.is_some_and(|(protocol, _)| protocol == FIRST_PROTOCOL);

@@ -79,7 +79,7 @@ impl Peer {
     /// have some was removed lately.
     pub(super) fn is_calm(&self, view: &View) -> bool {
         let is_calm = |beat: &Beat| beat.protocol > FIRST_PROTOCOL && !beat.has_hints;
-        let is_sound = |id| self.hears(id) && self.company.last(id).is_some_and(is_calm);
+        let is_sound = |id| self.hears(id) && self.liveness.last(id).is_some_and(is_calm);
         let mut members = view.oldest().members().iter();
         !view.is_moving() && self.now.here >= self.calm && members.all(|member| is_sound(member.id))
     }
@@ -131,7 +131,7 @@ impl Peer {
         open.asked = now.here;
         if let Some(view) = &self.view {
             // A member that is new here has a moment for its first heartbeat.
-            let heard = |peer| self.company.heard(peer).unwrap_or(self.turned);
+            let heard = |peer| self.liveness.heard(peer).unwrap_or(self.turned);
             open.request.choose_stand_ins(view, |peer| peer == self.me.id || now.here < heard(peer) + THERE);
         }
         if late {

@@ -28,12 +28,12 @@ impl Peer {
     fn protocols(&self) -> impl Iterator<Item = Option<u32>> {
         let members = self.view.iter().flat_map(|view| view.layouts()).flat_map(|layout| layout.members());
         let others = members.filter(|member| member.id != self.me.id);
-        others.map(|member| self.company.last(member.id).map(|beat| beat.protocol))
+        others.map(|member| self.liveness.last(member.id).map(|beat| beat.protocol))
     }
 
     /// Whether a member is known to speak only the first version of the protocol, which has no tiers.
     pub(super) fn has_old_member(&self, view: &View) -> bool {
-        let is_old = |id| self.company.last(id).is_some_and(|beat| beat.protocol == FIRST_PROTOCOL);
+        let is_old = |id| self.liveness.last(id).is_some_and(|beat| beat.protocol == FIRST_PROTOCOL);
         view.members().into_iter().any(is_old)
     }
 

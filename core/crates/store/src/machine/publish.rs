@@ -104,9 +104,9 @@ pub(super) fn publish_committed(
     fallback: &Retention,
 ) -> Result<()> {
     let (stream, policy) = Stream::for_writing(tx, object)?;
-    // No client has the stream open that would set it.
-    if let Some(incarnation) = policy.record.policy.shortest_ttl_ms() {
-        let at = alarm::time_for(tx.now + incarnation, tx.now);
+    // No client may have the stream open, so the alarm for its expiry is set here.
+    if let Some(ttl_ms) = policy.record.policy.shortest_ttl_ms() {
+        let at = alarm::time_for(tx.now + ttl_ms, tx.now);
         alarms::add(tx, &Alarm { at, object: object.clone() });
     }
     Writer { tx, object, stream, policy, is_floor_exact: false }.publish(&[item], fallback).map(drop)

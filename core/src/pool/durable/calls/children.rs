@@ -7,17 +7,13 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, start_name};
-use ponos_pool_model::pool::command::{Call, Claim, Command};
+use ponos_pool_model::pool::command::{Call, Command};
 use ponos_pool_model::pool::durable::journal::Wait;
-use ponos_pool_model::pool::durable::replay::events::Enqueued;
-use ponos_pool_model::pool::keys::{self, Fields, Key, part};
+use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::produce::origin::{Origin, Relation};
-use ponos_pool_model::pool::records::State;
 use ponos_pool_model::pool::wire::Wire;
 
-use crate::pool::Pool;
 use crate::pool::produce::enqueue::explain_refusal;
-use crate::pool::shared::fenced;
 use crate::pool::worker::job::Job;
 use crate::pool::{NewTasks, Task, TaskOptions};
 
@@ -114,17 +110,28 @@ impl Job {
         payload: Bytes,
         options: TaskOptions,
     ) -> Result<Task> {
-        let pool = self.runner.pool.for_tenant(self.tenant());
+        let name = &*self.stored_name(name);
         if options.detached {
             self.note_exact_call();
         }
+        self.unless_refused(name, self.add_child(name, kind, payload, options)).await
+    }
+
+    async fn add_child(&self, name: &str, kind: &str, payload: Bytes, options: TaskOptions) -> Result<Task> {
+        let pool = self.runner.pool.for_tenant(self.tenant());
+        let spec = &self.run.task.spec;
+        let shares_key = spec.at_once > 1 && options.key.is_some() && options.key.as_deref() == self.key();
         self.note_time();
         self.run.journal().replay.note_call(name);
         self.run.durable.wakers.order.notify_one();
         if self.was_interrupted(&start_name(name), None) {
             return self.interrupt_start(name).await;
         }
-        if let Some(stored) = self.reach(name, CALL)? {
+        let known = self.reach(name, CALL)?;
+        if shares_key && known.as_ref().is_none_or(|stored| stored.checkpoint.is_pending()) {
+            self.write_part(part::SHARES_KEY, "1".into()).await?;
+        }
+        if let Some(stored) = known {
             let child = stored.checkpoint.child.clone();
             if child.is_empty() {
                 self.value_of(name, stored)?;
@@ -143,6 +150,9 @@ impl Job {
             let (child, mut add) = pool.add_of_one(&new, false);
             let relation = if new.options.detached { Relation::Detached } else { Relation::Child };
             add.append_to_specs(&Origin { relation, id: self.run.task.id.clone() }.encode());
+            if let Some(seed) = self.seed_of_child(name, kind).await {
+                add.append_to_specs(&seed.encode());
+            }
             let record =
                 self.record_of(name, Checkpoint { child, ..self.new_checkpoint(CALL, NEVER) }, Bytes::new());
             let call = Box::new(Call { record: record.clone(), add: new.marked(add) });
@@ -197,6 +207,7 @@ impl Job {
     #[doc(hidden)]
     #[boxed]
     pub async fn join_child(&self, name: &str, timeout: Option<Duration>, cancels: bool) -> Result<Bytes> {
+        let name = &*self.stored_name(name);
         let missing = || Error::invalid(format!("no child was started as {}", quoted(name)));
         let known = || self.known(name, CALL)?.ok_or_else(missing);
         known()?;
@@ -234,65 +245,5 @@ impl Job {
             Err(error) if error.kind() != ErrorKind::NotFound => Err(error),
             _ => Ok(()),
         }
-    }
-
-    /// The claim that a pool has to check when it adds a task for this run. Another part cannot, so it is checked here, just before.
-    async fn claim_for(&self, target: &Pool) -> Result<Claim> {
-        let own = &self.runner.pool.shared;
-        let claim = self.run.task.claim();
-        if target.shared.id == own.id {
-            return Ok(claim);
-        }
-        let stored = own.task(&claim.id).await?;
-        let counts =
-            stored.is_some_and(|task| task.head.state == State::Running && task.head.fence == claim.fence);
-        if counts && self.runner.counts(&self.run) { Ok(Claim::default()) } else { Err(fenced()) }
-    }
-
-    /// Adds a task, unless this call has done so in an earlier run.
-    pub(super) async fn enqueue_once(
-        &self,
-        kind: &str,
-        payload: Bytes,
-        options: TaskOptions,
-    ) -> Result<Task> {
-        let pool = self.runner.supervisor.pool.for_tenant(self.tenant());
-        self.note_activity();
-        self.check_run()?;
-        let new = pool.prepare(kind, vec![payload.clone()], options)?;
-        let point = self.crash_before("enqueue", kind)?;
-        let TaskOptions { id, tenant, key, .. } = &new.options;
-        let identity = Key::new().name(kind).name(tenant).name(key.as_deref().unwrap_or_default());
-        let own_id = id.as_deref().filter(|id| !id.is_empty());
-        let is_beside_function = !self.run.durable.functions.lock().is_empty();
-        let fingerprint = self.run.journal().replay.fingerprint(identity, own_id, &payload);
-        self.run.journal().note_reaction();
-        let earlier = self.run.journal().replay.take_enqueued(fingerprint);
-        if let Some(id) = earlier {
-            self.adopt(&id);
-            return Ok(pool.handle(id));
-        }
-        if own_id.is_none() && self.run.journal().replay.has_enqueued_in_earlier_work(fingerprint) {
-            self.warn_of_repeated_enqueue(kind);
-        }
-        let _no_suspension = self.work("")?;
-        self.run.journal().go_past_failures(kind);
-        // The task may depend on what the handler has got. Earlier calls of this kind can wait for the next checkpoint.
-        if self.run.journal().replay.has_unstored_delivery() {
-            self.store_events().await?;
-        }
-        let part = pool.part_for(&new).await?;
-        let child = part.add_one(new, false, self.claim_for(&part).await?).await?;
-        self.crash_after(point)?;
-        self.adopt(&child.id);
-        if !self.run.task.is_resident() {
-            let enqueued = Enqueued { fingerprint, id: child.id.clone(), is_beside_function };
-            self.run.journal().replay.note_enqueued(enqueued);
-            // It may undo a step, and the handler is then about to fail without another checkpoint.
-            if self.run.journal().has_stored_failure() {
-                self.store_events().await?;
-            }
-        }
-        Ok(child)
     }
 }

@@ -3,13 +3,14 @@
 use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
-use ponos_pool_model::pool::command::{Command, Write};
+use ponos_pool_model::pool::command::{Command, Reply, Write};
 use ponos_pool_model::pool::inspect::log::{LONGEST_LINE, LogEntry};
 use ponos_pool_model::pool::keys::part;
 use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
 
 use crate::pool::worker::job::Job;
+use crate::pool::worker::run::Control;
 use crate::pool::{Task, TaskOptions};
 use crate::step::StepBuilder;
 
@@ -140,9 +141,17 @@ impl Job {
         self.crash_before_done_with()?;
         let end = run.task.end(&run.options, Outcome::Done(result), 0, 0);
         // The end that the worker sends later changes nothing. But if the engine has lost this one, it makes the task run again.
-        let done = self.write(Command::End(end), Some(step.into()), |control, reply| {
-            control.outcome = control.outcome.take().or_else(|| reply.map(|_| Outcome::Postponed(0)));
-        });
-        done.await.map(drop).map_err(|error| error.at("job.done_with", self.kind()))
+        let step = step.into();
+        let done = async {
+            self.until_on_path("done_with").await?;
+            let settle = |control: &mut Control, reply: Option<&Reply>| {
+                control.outcome = control.outcome.take().or_else(|| reply.map(|_| Outcome::Postponed(0)));
+            };
+            self.write(Command::End(end), Some(step), settle).await
+        };
+        self.unless_refused("done_with", done)
+            .await
+            .map(drop)
+            .map_err(|error| error.at("job.done_with", self.kind()))
     }
 }

@@ -44,10 +44,10 @@ impl Job {
     /// their order. That of a task that has failed or was cancelled is `None`.
     ///
     /// *Errors*: `Fenced` if another worker owns the task now; `NotFound` if a result was not [kept](TaskOptions::keep_result) until this
-    /// task was added; `Timeout`, `Unavailable`. *Cost*: one round trip; two with large results.
+    /// task was added. *Cost*: one round trip; two with large results.
     #[boxed]
     pub async fn results(&self) -> Result<Vec<Option<Bytes>>> {
-        let results = self.runner.read_results(&self.run).await;
+        let results = self.retry_outages(|| self.runner.read_results(&self.run)).await;
         // They are deleted when the task is done, so they only count while this run does.
         let results = self.check_run().and(results);
         results.map_err(|error| error.at("job.results", self.kind()))

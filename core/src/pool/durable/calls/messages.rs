@@ -1,5 +1,6 @@
 //! Mailbox reads and replies to requests, for the handler of a task.
 
+use std::collections::VecDeque;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -27,27 +28,53 @@ impl Job {
         let received = async {
             check_mailbox(name)?;
             self.note_exact_call();
-            let number = self.run.durable.mailboxes.lock().entry(name.into()).or_default().taken + 1;
             self.send_answer(name, None);
-            let checkpoint = checkpoint_name(name, number);
-            if self.run.journal().has_wait_for(&checkpoint) {
-                return Err(Error::invalid(format!(
-                    "an earlier call still waits for the mailbox {}: keep that call for the next race, or use one mailbox with a timeout",
-                    quoted(name)
-                )));
+            loop {
+                let Some(envelope) = self.next_envelope(name, timeout).await? else { return Ok(None) };
+                if self.is_duplicate(name, &envelope) {
+                    continue;
+                }
+                let payload = envelope.message.payload.clone();
+                let mut mailboxes = self.run.durable.mailboxes.lock();
+                let mailbox = mailboxes.entry(name.into()).or_default();
+                mailbox.has_got_one = true;
+                mailbox.request = envelope.message.asks.then_some(envelope);
+                return Ok(Some(payload));
             }
-            if !self.ends_within(&checkpoint, timeout).await? {
-                return Ok(None);
-            }
-            let envelope = Envelope::open(self.wait(&checkpoint, None).await?.unwrap_or_default());
-            let payload = envelope.message.payload.clone();
-            let mut mailboxes = self.run.durable.mailboxes.lock();
-            let mailbox = mailboxes.entry(name.into()).or_default();
-            mailbox.taken = number;
-            mailbox.request = envelope.message.asks.then_some(envelope);
-            Ok(Some(payload))
         };
         received.await.map_err(|error: Error| error.at("job.next_message", self.kind()))
+    }
+
+    async fn next_envelope(&self, name: &str, timeout: Option<Duration>) -> Result<Option<Envelope>> {
+        let number = self.run.durable.mailboxes.lock().entry(name.into()).or_default().taken + 1;
+        // The backlog is there from the start of the round, as the payload is, so it needs no checkpoints.
+        let carried = self.run.durable.carried.lock().backlogs.get_mut(name).and_then(VecDeque::pop_front);
+        if let Some(envelope) = carried {
+            return self.check_open().map(|()| Some(Envelope::open(envelope)));
+        }
+        let checkpoint = checkpoint_name(name, number);
+        if self.run.journal().has_wait_for(&checkpoint) {
+            return Err(Error::invalid(format!(
+                "an earlier call still waits for the mailbox {}: keep that call for the next race, or use one mailbox with a timeout",
+                quoted(name)
+            )));
+        }
+        if !self.ends_within(&checkpoint, timeout).await? {
+            return Ok(None);
+        }
+        let envelope = Envelope::open(self.wait(&checkpoint, None).await?.unwrap_or_default());
+        self.run.durable.mailboxes.lock().entry(name.into()).or_default().taken = number;
+        Ok(Some(envelope))
+    }
+
+    /// Notes the dedup id of a message. Returns whether the handler has got one with that id before.
+    fn is_duplicate(&self, mailbox: &str, Envelope { message, .. }: &Envelope) -> bool {
+        if message.asks || message.id.is_empty() {
+            return false;
+        }
+        let ids = &mut self.run.durable.carried.lock().dedup_ids;
+        let position = ids.len();
+        *ids.entry((mailbox.into(), message.id.clone())).or_insert(position) != position
     }
 
     /// Answers the last message of this mailbox, if its sender has [asked](crate::pool::Task::ask). Otherwise it does nothing.
@@ -57,7 +84,7 @@ impl Job {
         let answer = answer.into();
         self.check_awake()?;
         self.check_size("job.answer_to", "the answer", &answer)?;
-        if self.run.durable.mailboxes.lock().get(name).is_none_or(|mailbox| mailbox.taken == 0) {
+        if self.run.durable.mailboxes.lock().get(name).is_none_or(|mailbox| !mailbox.has_got_one) {
             let message = format!("the handler has got no message from the mailbox {}", quoted(name));
             return Err(Error::invalid(message).at("job.answer_to", self.kind()));
         }
@@ -69,7 +96,7 @@ impl Job {
     fn send_answer(&self, name: &str, value: Option<Vec<u8>>) {
         let request =
             self.run.durable.mailboxes.lock().get_mut(name).and_then(|mailbox| mailbox.request.take());
-        let Some(request) = request.filter(|request| self.now() <= request.answer_by) else { return };
+        let Some(request) = request.filter(|request| self.engine_time() <= request.answer_by) else { return };
         // The earlier run may have answered inside a function of `once`, and that answer may still be on its way.
         if value.is_none() && self.run.journal().is_replaying() {
             return;
@@ -93,7 +120,7 @@ impl Runner {
         if closed.is_err() || self.read_updates(run).await.is_err() {
             return Some(Outcome::Postponed(0));
         }
-        let (untaken, _) = run.journal().untaken_signals();
+        let (untaken, _) = run.untaken_signals();
         // Without a reader of its mailbox, a message would start the task again and again.
         let has_reader =
             |name: &str| mailbox_of(name).is_some_and(|name| run.durable.mailboxes.lock().contains_key(name));

@@ -3,8 +3,11 @@
 mod children;
 mod dead_letter;
 mod effects;
+mod enqueue;
 mod inputs;
 mod messages;
 pub(crate) mod once;
+pub(super) mod refusals;
 mod step_retries;
+mod versions;
 mod waits;

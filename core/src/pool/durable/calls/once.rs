@@ -4,16 +4,14 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use ponos_base::time;
-use ponos_handler::first_line;
+use ponos_handler::{Host, first_line};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, excerpt};
-use ponos_model::hash;
 use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, CheckpointState, Stored, subject};
 use ponos_pool_model::pool::command::{Command, Record};
 use ponos_pool_model::pool::durable::journal::Wait;
 use ponos_pool_model::pool::durable::replay::UNORDERED;
 use ponos_pool_model::pool::durable::replay::events::{CallEnd, Delivery};
-use ponos_pool_model::pool::keys::{Fields, Key};
 use ponos_pool_model::pool::wire::Wire;
 
 use crate::pool::durable::ordering::{OpenCall, error_end};
@@ -25,6 +23,9 @@ use crate::step::StepBuilder;
 
 /// A larger detail of an error is not stored. A later run then gets only its text.
 const MAX_ERROR_DETAIL_BYTES: usize = 8 << 10;
+
+/// An error in Rust need not have a text.
+const TEXTLESS_ERROR: &str = "an error of its future; Job::step also stores the text";
 
 const ONCE: CheckpointKind = CheckpointKind::Once;
 
@@ -105,7 +106,7 @@ impl Job {
     /// Runs `step` and stores its result as a checkpoint. Each later run of the task gets the stored result, and does not run it.
     ///
     /// *Errors*: those of `step`, which runs again in the next attempt, unless the handler has gone on to other calls: then later
-    /// runs get a `Conflict` in its place; `Invalid` if the result is too large: then it does not;
+    /// runs get a `Conflict` in its place; in a workflow, those of [`Job::step`], which also stores their text; `Invalid` if the result is too large: then it does not;
     /// `Suspended` and `Fenced` if this run is over. *Consistency*: if the worker dies after `step` and before its result is stored,
     /// it runs again: see [`Job::token_of`]. A name that is used twice gives the first result, and a warning. *Cost*: one round trip,
     /// shared with others; none if it is stored.
@@ -142,18 +143,37 @@ impl Job {
         name: &str,
         step: impl Future<Output = Result<FunctionEnd, E>>,
     ) -> Result<Bytes, E> {
+        let name = &*self.stored_name(name);
         if self.has_to_run(name, None).await? {
             let function = Function { job: self, name };
-            let end = match step.await {
+            let end = match step.await.map_err(|error| (!self.is_workflow()).then_some(error)) {
                 Ok(end) => end,
-                Err(error) => {
+                Err(None) => FunctionEnd::Failed {
+                    error: TEXTLESS_ERROR.to_owned(),
+                    detail: Bytes::new(),
+                    is_permanent: false,
+                },
+                Err(Some(error)) => {
                     function.fail_at_once();
                     return Err(error);
                 }
             };
-            function.end(end).await?;
+            if function.end(end).await? == NextAction::Repeat {
+                self.retry_in_next_run(name).await?;
+            }
         }
         Ok(self.recall(name).unwrap_or_default())
+    }
+
+    /// A future runs only once, so the retry of a workflow's step needs another run of the handler.
+    #[boxed]
+    async fn retry_in_next_run(&self, name: &str) -> Result<()> {
+        while self.has_to_run(name, None).await? {
+            self.run.journal().free(name);
+            self.take_function(name).into_iter().for_each(|(call, ..)| call.withdraw());
+            self.hand_over().await?;
+        }
+        Ok(())
     }
 
     pub(super) async fn has_to_run(&self, name: &str, retries: Option<u32>) -> Result<bool> {
@@ -170,6 +190,7 @@ impl Job {
     /// *Errors*: `Conflict` if a condition of the step does not hold: each later run gets that too; `Invalid` for a name that is used
     /// twice; `Suspended` and `Fenced` if this run is over; those of [`StepBuilder::commit`]. *Cost*: one round trip; none if it is stored.
     pub async fn once_with(&self, name: &str, step: impl Into<StepBuilder>) -> Result<()> {
+        let name = &*self.stored_name(name);
         let stored = self.in_order(name, self.commit_once(name, step.into())).await;
         let value = stored.and_then(|stored| self.value_of(name, stored));
         value.map(drop).map_err(|error| error.at("job.once_with", self.kind()))
@@ -196,24 +217,26 @@ impl Job {
         self.replay().map(|()| stored)
     }
 
-    /// A text that is the same for this name in all runs of this task, and for no other. Give it to another system as the idempotency
-    /// key of a request inside [`Job::once`]. It has up to 32 ASCII characters.
-    #[must_use]
-    pub fn token_of(&self, name: &str) -> String {
-        let (pool, task) = (&self.runner.pool.shared.id, &self.run.task);
-        let identity = Key::new().name(&pool.scope).name(&pool.name).name(&*task.id).then(name);
-        format!("{:x}-{:016x}", task.head.order, hash::stable(&identity))
-    }
-
     /// The value of a checkpoint that this run or an earlier one has stored.
     #[must_use]
     pub fn recall(&self, name: &str) -> Option<Bytes> {
-        let now = self.now();
+        let name = &*self.stored_name(name);
+        let now = self.engine_time();
+        let is_workflow = self.is_workflow();
+        // Outside of its steps, a workflow sees only what this run has got to. So it takes the same path in each run.
+        if is_workflow
+            && !self.run.journal().replay.has_begun(name)
+            && self.run.durable.functions.lock().is_empty()
+        {
+            return self.run.durable.names.lock().remembered.get(name).cloned();
+        }
         let mut journal = self.run.journal();
         let stored = journal.get(name)?.clone();
         // A binding reads the result of each `once` in this way.
         journal.replay.acknowledge(Some(name));
-        journal.replay.move_cursor(name, &stored.value);
+        if !is_workflow {
+            journal.replay.move_cursor(name, &stored.value);
+        }
         let has_slept = stored.checkpoint.is_pending() && stored.checkpoint.ended_by(now).is_some();
         (stored.checkpoint.state == CheckpointState::Done || has_slept).then_some(stored.value)
     }
@@ -233,14 +256,21 @@ impl Job {
         self.check_total_size(name, result.len())?;
         self.note_activity();
         let point = self.crash_before("remember", name)?;
-        self.run.journal().replay.move_cursor(name, &result);
+        if !self.is_workflow() {
+            self.run.journal().replay.move_cursor(name, &result);
+        } else if self.run.durable.functions.lock().is_empty() {
+            self.run.durable.names.lock().remembered.insert(name.into(), result.clone());
+            if self.run.journal().is_behind() {
+                return self.check_run();
+            }
+        }
         let unordered = Checkpoint { among: UNORDERED.encode(), ..self.done() };
         let record = Record { replaces: true, ..self.record_of(name, unordered, result) };
         self.store(record.clone(), Command::Record(record), None).await?;
         self.crash_after(point)
     }
 
-    fn done(&self) -> Checkpoint {
+    pub(super) fn done(&self) -> Checkpoint {
         Checkpoint { state: CheckpointState::Done, ..self.new_checkpoint(ONCE, 0) }
     }
 
@@ -249,6 +279,8 @@ impl Job {
     #[doc(hidden)]
     #[boxed]
     pub async fn begin_once(&self, name: &str, retries: Option<u32>) -> Result<FunctionStart> {
+        let name = &*self.stored_name(name);
+        let retries = retries.or_else(|| self.default_retries());
         let begun = async {
             check_name("the name", name)?;
             self.note_activity();
@@ -264,7 +296,16 @@ impl Job {
             match self.stored_or_begun(name).await {
                 Ok(Some(stored)) => {
                     call.end_in_order(Delivery::default()).await?;
-                    self.value_of(name, stored).map(|_| FunctionStart::Return)
+                    match (self.value_of(name, stored), self.stored_error_detail(name)) {
+                        (Ok(_), _) => Ok(FunctionStart::Return),
+                        // A workflow catches the class that its function has raised.
+                        (Err(_), Some(detail))
+                            if self.is_workflow() && self.runner.runtime.host == Host::Foreign =>
+                        {
+                            Ok(FunctionStart::Raise(detail))
+                        }
+                        (Err(error), _) => Err(error),
+                    }
                 }
                 Ok(None) => {
                     let function = RunningFunction { call: call.keep(), retries };
@@ -308,17 +349,13 @@ impl Job {
         self.count_work(name).map(|()| None)
     }
 
-    /// Released programs may use one name again to read its result, so only a test refuses that.
+    /// Released programs may use one name again to read its result, so only a workflow and a test refuse that.
     fn check_first_use(&self, name: &str) -> Result<()> {
         if self.run.journal().reach(name) {
             return Ok(());
         }
-        if self.runner.pool.shared.engine.replays() {
-            return Err(self.lasting(
-                ErrorKind::Invalid,
-                name,
-                "is used twice in this run: give each call a name of its own",
-            ));
+        if self.runner.pool.shared.engine.replays() || self.is_workflow() {
+            return Err(self.used_twice(name));
         }
         tracing::warn!(
             id = ?self.id(), kind = ?self.kind(), ?name,
@@ -341,6 +378,7 @@ impl Job {
     /// The caller of the function was cancelled.
     #[doc(hidden)]
     pub fn abandon_once(&self, name: &str) {
+        let name = &*self.stored_name(name);
         self.run.journal().free(name);
         drop(self.take_function(name));
     }
@@ -348,6 +386,7 @@ impl Job {
     /// The handler fails with the error of this call, or with one that it has caused. So the next attempt makes the call anew.
     #[doc(hidden)]
     pub fn blame(&self, name: &str) {
+        let name = &*self.stored_name(name);
         self.run.journal().replay.blame(name);
     }
 
@@ -355,6 +394,7 @@ impl Job {
     #[doc(hidden)]
     #[boxed]
     pub async fn end_once(&self, name: &str, end: FunctionEnd) -> Result<NextAction> {
+        let name = &*self.stored_name(name);
         let ended = async {
             let (call, work, retries) =
                 self.take_function(name).ok_or_else(|| Error::internal("no such function runs"))?;

@@ -18,6 +18,24 @@ use crate::pool::durable::records::shortened;
 use crate::pool::worker::job::Job;
 
 impl Job {
+    /// A step of a [workflow](crate::pool::KindOptions::workflow()): [`Job::once_retried`] with the retries of the task.
+    ///
+    /// *Errors*: as [`Job::once_retried`].
+    pub async fn step<E: Display, F: Future<Output = Result<Bytes, E>>>(
+        &self,
+        name: &str,
+        step: impl FnMut() -> F,
+    ) -> Result<Bytes> {
+        self.once_retried(name, self.run.options.retry().limit, step).await
+    }
+
+    /// The retries of a step that names none.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn default_retries(&self) -> Option<u32> {
+        self.is_workflow().then(|| self.run.options.retry().limit)
+    }
+
     /// As [`Job::once`], but after an error only this function is retried, up to `retries` times, with the pauses of the task.
     /// Then the last error is stored. Each run gets it, so the handler can undo earlier steps.
     ///
@@ -63,6 +81,7 @@ impl Job {
     /// Gives the function of this name its own first and longest pause.
     #[doc(hidden)]
     pub fn set_backoff(&self, name: &str, backoff: Option<(Duration, Duration)>) {
+        let name = &*self.stored_name(name);
         if let Some((first, longest)) = backoff {
             self.note_exact_call();
             self.run
@@ -77,6 +96,7 @@ impl Job {
     #[doc(hidden)]
     #[must_use]
     pub fn stored_error_detail(&self, name: &str) -> Option<Bytes> {
+        let name = &*self.stored_name(name);
         let journal = self.run.journal();
         let checkpoint = &journal.get(name)?.checkpoint;
         let has_failed = checkpoint.state == CheckpointState::Failed && checkpoint.failures > 0;
@@ -99,7 +119,7 @@ impl Job {
             self.known(name, CheckpointKind::Once)?.map_or(0, |stored| stored.checkpoint.failures) + 1;
         tracing::warn!(id = ?self.id(), kind = ?self.kind(), ?name, failures, error = ?first_line(error), "a function of once failed");
         let is_retried = failures <= retries;
-        let due = self.now().saturating_add(self.pause_after(name, failures)).min(NEVER);
+        let due = self.engine_time().saturating_add(self.pause_after(name, failures)).min(NEVER);
         let state = if is_retried { CheckpointState::Pending } else { CheckpointState::Failed };
         let failed = Checkpoint {
             state,

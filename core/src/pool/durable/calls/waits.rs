@@ -40,6 +40,7 @@ impl Job {
     /// ```
     #[boxed]
     pub async fn sleep(&self, name: &str, time: Duration) -> Result<()> {
+        let name = &*self.stored_name(name);
         let slept = async {
             let stored =
                 self.get_or_store_wait(name, self.new_wait(CheckpointKind::Sleep, Some(time))).await?;
@@ -94,7 +95,7 @@ impl Job {
                 )));
             }
             among.iter().try_for_each(|name| check_name("the name", name))?;
-            let names: Vec<_> = among.iter().map(SmolStr::new).collect();
+            let names: Vec<_> = among.iter().map(|name| SmolStr::new(self.stored_name(name))).collect();
             let new = Checkpoint { among: names.encode(), ..self.new_wait(CheckpointKind::First, timeout) };
             let mut stored = self.get_or_store_wait(name, new).await?;
             if stored.checkpoint.is_pending() {
@@ -105,7 +106,9 @@ impl Job {
         };
         let stored = self.in_order(name, first).await.map_err(|error| error.at("job.first", self.kind()))?;
         let has_winner = stored.checkpoint.state == CheckpointState::Done;
-        Ok(has_winner.then(|| String::from_utf8_lossy(&stored.value).into_owned()))
+        let winner = String::from_utf8_lossy(&stored.value);
+        let given = among.iter().find(|name| self.stored_name(name) == winner);
+        Ok(has_winner.then(|| given.map_or(&*winner, |name| name).to_owned()))
     }
 
     /// Waits until a checkpoint has its outcome or the timeout is over, and returns which came first. Without a timeout it returns true
@@ -115,15 +118,19 @@ impl Job {
             return Ok(true);
         }
         self.note_exact_call();
-        let mut names = (1..=MAX_CHECKPOINTS).map(|count| timeout_name(awaited, count));
-        let name = names.find(|name| !self.run.journal().replay.has_begun(name)).unwrap_or_default();
+        let name = {
+            let mut names = self.run.durable.names.lock();
+            let count = names.timed_waits.entry(awaited.into()).or_default();
+            *count += 1;
+            timeout_name(awaited, *count)
+        };
         Ok(self.first(&name, &[awaited], timeout).await?.is_some())
     }
 
     async fn record_winner(&self, name: &str, wait: &Wait, pending: Checkpoint) -> Result<Stored> {
         self.until(wait).await?;
         let _no_suspension = self.work(name)?;
-        let winner = || self.run.journal().winner(wait, self.now()).cloned();
+        let winner = || self.run.journal().winner(wait, self.engine_time()).cloned();
         if winner().is_none() {
             // An outcome may have come in time whose notice has not.
             self.refresh().await?;
@@ -135,7 +142,8 @@ impl Job {
     }
 
     fn new_wait(&self, kind: CheckpointKind, time: Option<Duration>) -> Checkpoint {
-        let due = time.map_or(NEVER, |time| self.now().saturating_add(time::whole_ms(time)).min(NEVER));
+        let due =
+            time.map_or(NEVER, |time| self.engine_time().saturating_add(time::whole_ms(time)).min(NEVER));
         self.new_checkpoint(kind, due)
     }
 
@@ -143,7 +151,10 @@ impl Job {
     async fn get_or_store_wait(&self, name: &str, new: Checkpoint) -> Result<Stored> {
         match self.reach(name, new.kind)? {
             Some(stored) => Ok(stored),
-            None => self.record(name, new, Bytes::new()).await,
+            None => {
+                self.until_on_path(name).await?;
+                self.record(name, new, Bytes::new()).await
+            }
         }
     }
 }

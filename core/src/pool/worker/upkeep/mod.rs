@@ -3,6 +3,5 @@
 mod chores;
 mod dead_letters;
 mod losses;
-pub(crate) mod observations;
 mod report;
 mod retention;

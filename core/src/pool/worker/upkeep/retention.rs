@@ -1,5 +1,6 @@
 //! A worker's part in retention: it says what its kinds keep, and has the engine delete the rest.
 
+use futures_util::future::join_all;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_pool_model::pool::command::{Command, Reply};
@@ -9,6 +10,8 @@ use ponos_pool_model::pool::retention::{self, Retention};
 use ponos_pool_model::pool::wire::Wire;
 
 use crate::pool::WorkOptions;
+use crate::pool::shared::members::is_before;
+use crate::pool::shared::reads::PAGE;
 use crate::pool::worker::runner::Runner;
 use crate::pool::worker::session::Session;
 
@@ -17,8 +20,6 @@ const PAUSE: u64 = 1_000;
 
 /// How often a sweep looks for the dead letters of workers that do not know `on_dead`.
 const DEAD_LETTER_POLL_MS: u64 = 5_000;
-
-const OLDER_RELEASES: [&str; 2] = ["0.2.0", "0.3.0"];
 
 impl Runner {
     pub(in crate::pool::worker) fn retention(&self) -> Retention {
@@ -33,6 +34,7 @@ impl Runner {
         let members: Vec<_> =
             shared.living_workers().await?.into_iter().map(|worker| worker.member).collect();
         self.note_older_workers(&members);
+        self.wake_diverged_tasks().await?;
         let default = WorkOptions::default().retention(shared.options.slots);
         let wishes = retention::wishes(&members, &default);
         let stored = shared.get(&wishes.keys().cloned().collect::<Vec<_>>()).await?;
@@ -50,14 +52,35 @@ impl Runner {
         Ok(())
     }
 
-    /// Releases before 0.4.0 know neither `on_dead` nor `compensates`.
+    /// This worker may have the code that lets them go on.
+    async fn wake_diverged_tasks(&self) -> Result<()> {
+        if !self.handlers.defaults.values().any(|options| options.workflow) {
+            return Ok(());
+        }
+        let shared = &self.pool.shared;
+        let mut tasks = shared.diverged_tasks().await?;
+        tasks.retain(|task| self.handlers.is_workflow(&task.spec.kind));
+        for page in tasks.chunks(PAGE) {
+            // One that is refused has gone on meanwhile, or is tried again by its own timer.
+            join_all(page.iter().map(|task| shared.apply(Command::RunNow(task.id.clone())))).await;
+        }
+        Ok(())
+    }
+
+    /// Releases before 0.4.0 know neither `on_dead` nor `compensates`, and that release knows no workflows.
     fn note_older_workers(&self, members: &[Member]) {
-        let is_older =
-            |member: &Member| member.process.as_ref().is_none_or(|it| OLDER_RELEASES.contains(&&*it.version));
-        if !members.iter().any(is_older) {
+        let defaults = &self.handlers.defaults;
+        if defaults.values().any(|options| options.workflow)
+            && members.iter().any(|it| is_before(it, "0.5.0"))
+        {
+            tracing::warn!(
+                pool = self.pool.name(),
+                "a worker of an earlier release runs a workflow as an ordinary durable function: upgrade it"
+            );
+        }
+        if !members.iter().any(|member| is_before(member, "0.4.0")) {
             return;
         }
-        let defaults = &self.handlers.defaults;
         self.state.lock().session.polls_dead_letters =
             defaults.values().any(|options| options.on_dead.is_some());
         if defaults.values().any(|options| options.compensates) {

@@ -19,12 +19,13 @@ const MIDDLEWARE: &str = "Adds middleware around the calls that add tasks, aroun
     outermost. It applies to this object, and to the workers that it starts from now on.";
 
 /// The operations whose methods are in the template `durable`.
-const DURABLE: [&str; 11] = [
+const DURABLE: [&str; 12] = [
     "job.answer_to",
     "job.next_message",
     "pool.enqueue_and_notify",
     "task.ask",
     "task.notify",
+    "task.notify_once",
     "job.recall",
     "job.wait",
     "job.call",

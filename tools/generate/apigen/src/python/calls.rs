@@ -21,13 +21,14 @@ const TYPE: &str = "The type that the value is restored as; one that does not fi
 codec of the pool reads the value.";
 
 /// The operations whose last value has a type that the receiver declares.
-const TAKE_ANY_VALUE: [&str; 8] = [
+const TAKE_ANY_VALUE: [&str; 9] = [
     "job.answer_to",
     "job.call",
     "job.start",
     "pool.enqueue_and_notify",
     "task.ask",
     "task.notify",
+    "task.notify_once",
     "task.signal",
     "task.signal_statement",
 ];

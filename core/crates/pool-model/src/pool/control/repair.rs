@@ -8,12 +8,13 @@ use std::collections::BTreeSet;
 use smol_str::SmolStr;
 
 use crate::pool::checkpoint::{
-    CANCEL_SIGNAL, Checkpoint, CheckpointKind, CheckpointState, awaited_by_timeout, subject,
+    CANCEL_SIGNAL, Checkpoint, CheckpointKind, CheckpointState, awaited_by_timeout, is_subject_of,
 };
-use crate::pool::durable::journal::{LATE_BRANCH_PREFIX, Snapshot};
+use crate::pool::durable::journal::{Journal, Snapshot, is_internal_signal};
 use crate::pool::durable::mailbox::mailbox_of;
 use crate::pool::durable::replay::UNORDERED;
 use crate::pool::durable::replay::events::{CAUGHT_SUFFIX, Event, step_after};
+use crate::pool::durable::replay::markers::last_blamed;
 
 /// What a retry does with a checkpoint.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,6 +39,8 @@ pub struct Diagnosis {
     /// Its checkpoints and its events.
     pub snapshot: Snapshot,
     last_error: String,
+    /// The calls whose errors were among the causes of that failure.
+    blamed: Vec<SmolStr>,
     /// When it was cancelled, which has also cancelled its children.
     cancelled_at: Option<u64>,
     /// The checkpoints that have lost a race of `first`.
@@ -69,7 +72,8 @@ impl Diagnosis {
         {
             losers.remove(&*String::from_utf8_lossy(&stored.value));
         }
-        Self { snapshot, last_error, cancelled_at, losers }
+        let blamed = last_blamed(&snapshot.events);
+        Self { snapshot, last_error, blamed, cancelled_at, losers }
     }
 
     /// The checkpoints, oldest first.
@@ -84,7 +88,17 @@ impl Diagnosis {
     /// Whether the task has failed with the error of this checkpoint.
     #[must_use]
     pub fn is_blamed(&self, name: &str) -> bool {
-        self.last_error.contains(&subject(name))
+        self.blamed.iter().any(|blamed| blamed == name) || is_subject_of(&self.last_error, name)
+    }
+
+    /// The signals that no run has taken. Their senders were told that they are stored, so no retry forgets them unasked.
+    #[must_use]
+    pub fn untaken_signals(&self) -> Vec<SmolStr> {
+        let Snapshot { checkpoints, events, .. } = &self.snapshot;
+        let copy =
+            Snapshot { checkpoints: checkpoints.clone(), events: events.clone(), ..Snapshot::default() };
+        let (untaken, _) = Journal::new(copy).untaken_signals();
+        untaken.into_iter().map(|(name, _)| name).collect()
     }
 
     /// The signals whose values may have caused its failure. A retry gets the same values.
@@ -97,9 +111,8 @@ impl Diagnosis {
         {
             return Vec::new();
         }
-        let is_from_sender = |name: &str| {
-            name != CANCEL_SIGNAL && !name.starts_with(LATE_BRANCH_PREFIX) && mailbox_of(name).is_none()
-        };
+        let is_from_sender =
+            |name: &str| name != CANCEL_SIGNAL && !is_internal_signal(name) && mailbox_of(name).is_none();
         all.into_iter()
             .filter(|(name, checkpoint)| checkpoint.is_accepted_signal() && is_from_sender(name))
             .map(|(name, _)| name.clone())

@@ -5,24 +5,34 @@
 
 mod cancel;
 mod deliveries;
+mod divergence;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use ponos_model::error::quoted;
 use smol_str::SmolStr;
 
+pub use self::cancel::CancelShare;
+pub use self::divergence::OpenDivergence;
 use super::idleness::{Branches, Idleness, LINGER_MS, RECHECK_MS};
+use super::mailbox::mailbox_of;
 use super::replay::events::{Event, RunWrites, WentPast, caught_name, step_after};
 use super::replay::{Replay, UNORDERED};
 use crate::pool::NEVER;
 use crate::pool::checkpoint::{
-    CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Seen, Stored, subject,
+    CARRIED_SIGNAL, CheckpointKind, CheckpointState, DIVERGENCE_PREFIX, MAX_BYTES, MAX_CHECKPOINTS, Seen,
+    Stored,
 };
 use crate::pool::keys::Key;
 use crate::pool::task::Outcome;
 
 /// How the names of the signals begin by which a branch that a suspension has missed wakes its task.
 pub(crate) const LATE_BRANCH_PREFIX: &str = "(slow branch ";
+
+/// Whether Ponos has sent this signal for its own use. No handler waits for it.
+pub(crate) fn is_internal_signal(name: &str) -> bool {
+    name == CARRIED_SIGNAL || name.starts_with(LATE_BRANCH_PREFIX) || name.starts_with(DIVERGENCE_PREFIX)
+}
 
 /// From this many checkpoints on, a worker caches the journal of a suspended task.
 const MIN_CACHED_CHECKPOINTS: usize = 4;
@@ -94,8 +104,11 @@ pub struct Journal {
     open_names: BTreeSet<SmolStr>,
     delivered: deliveries::Delivered,
     cancel: cancel::Cancel,
+    path: divergence::Path,
     checkpoints: BTreeMap<SmolStr, Stored>,
     bytes: usize,
+    /// How many of the checkpoints are messages, and their bytes. They do not count against the handler's own.
+    messages: (usize, usize),
     seen: Seen,
     /// The names that the handler has used in this run.
     used: BTreeSet<SmolStr>,
@@ -130,17 +143,20 @@ impl Journal {
     #[must_use]
     pub fn new(Snapshot { updates, checkpoints, events, .. }: Snapshot) -> Self {
         let replay = Replay::new(&checkpoints, events);
+        let repaired_at = divergence::last_repair(replay.events());
         let mut journal = Self { replay, seen: Seen { updates, count: 0 }, ..Self::default() };
         for (name, stored) in checkpoints {
             let checkpoint = &stored.checkpoint;
             let is_early_signal = checkpoint.kind == CheckpointKind::Signal && checkpoint.due == 0;
+            let is_left_behind = repaired_at.is_some_and(|time| checkpoint.began <= time);
             // The replay knows of those that have a number.
-            if checkpoint.number().is_none() && !is_early_signal {
+            if checkpoint.number().is_none() && !is_early_signal && !is_left_behind {
                 journal.unreached.insert(name.clone());
             }
             journal.learn(name, stored);
         }
         journal.load_cancel();
+        journal.load_path();
         journal
     }
 
@@ -160,6 +176,13 @@ impl Journal {
             self.watched.remove(&name);
         } else if matches!(stored.checkpoint.kind, CheckpointKind::Signal | CheckpointKind::Call) {
             self.watched.insert(name.clone());
+        }
+        let was_accepted = self.get(&name).is_some_and(|known| known.checkpoint.is_accepted_signal());
+        let is_message =
+            stored.checkpoint.is_accepted_signal() && (name == CARRIED_SIGNAL || mailbox_of(&name).is_some());
+        if is_message && !was_accepted {
+            self.messages.0 += 1;
+            self.messages.1 += stored.value.len();
         }
         self.has_limits |= stored.checkpoint.due > 0;
         self.bytes += stored.value.len();
@@ -301,12 +324,15 @@ impl Journal {
     #[must_use]
     pub fn excess(&self, name: &str, size: usize) -> Option<String> {
         let before = self.get(name);
-        if before.is_none() && self.checkpoints.len() >= MAX_CHECKPOINTS {
+        // Otherwise a sender could keep the handler from storing its next step.
+        let (message_count, message_bytes) = self.messages;
+        if before.is_none() && self.checkpoints.len() - message_count >= MAX_CHECKPOINTS {
             return Some(format!(
                 "the task has {MAX_CHECKPOINTS} checkpoints, which is the limit: split it into child tasks, or let it begin again"
             ));
         }
-        let bytes = self.bytes - before.map_or(0, |before| before.value.len()) + size;
+        let replaced = before.map_or(0, |before| before.value.len());
+        let bytes = (self.bytes + size).saturating_sub(message_bytes + replaced);
         if bytes <= MAX_BYTES {
             return None;
         }
@@ -395,7 +421,7 @@ impl Journal {
     /// Whether the handler has failed with the error of a checkpoint. A retry would fail in the same way.
     #[must_use]
     pub fn is_final(&self, error: &str) -> bool {
-        self.failures.iter().any(|name| error.contains(&subject(name)))
+        self.failures.iter().any(|name| self.replay.is_blamed(name, error))
     }
 
     /// Adds an open wait, and returns its number.
@@ -503,7 +529,9 @@ impl Journal {
         from_prefix.next().is_some_and(|(name, _)| name.starts_with(LATE_BRANCH_PREFIX))
     }
 
-    fn is_behind(&self) -> bool {
+    /// Whether an earlier run has made a call, or got an outcome, that this one has not yet.
+    #[must_use]
+    pub fn is_behind(&self) -> bool {
         !self.unreached.is_empty() || self.replay.is_behind()
     }
 
@@ -548,7 +576,7 @@ impl Journal {
             self.branches() == Branches::Unknown && self.replay.is_live() && self.replay.are_all_overtaken();
         let latest = if is_doubtful { now + RECHECK_MS } else { NEVER };
         let due = self.waits.values().map(|wait| self.due(wait)).fold(latest, u64::min);
-        let is_first = self.stop(Outcome::Wait(due, self.seen.clone()));
+        let is_first = self.stop(self.wait_until(due));
         if is_first {
             self.suspended_with = Some(self.branches());
         }
@@ -571,6 +599,12 @@ impl Journal {
         let is_first = self.suspension.is_none();
         self.suspension.get_or_insert(outcome);
         is_first
+    }
+
+    /// The outcome of a run that lets its task wait until this time, or until an update.
+    #[must_use]
+    pub fn wait_until(&self, due: u64) -> Outcome {
+        Outcome::Wait(due, self.seen.clone())
     }
 
     /// How the run ends, if it is suspended.

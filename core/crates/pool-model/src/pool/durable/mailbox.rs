@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use smol_str::{SmolStr, format_smolstr};
 
-use crate::pool::task::Message;
+use crate::pool::task::{Message, TokenSeed};
 use crate::pool::wire::{Wire, structs};
 
 /// In the name of a message's checkpoint, it is between the mailbox and the number.
@@ -20,6 +20,16 @@ structs! {
         pub answer_by: u64,
         /// The body with which its sender starts the task, if that has ended; empty if the sender does not.
         pub start_body: Bytes,
+    }
+
+    /// What a task takes along when it begins again. It is one value, so a long backlog of messages adds no checkpoints to a round.
+    pub struct Carried {
+        /// What the tokens of the next round follow from, if anything.
+        pub seed: TokenSeed,
+        /// The unread messages, oldest first: each with its mailbox and its encoded [`Envelope`].
+        pub messages: Vec<(SmolStr, Bytes)>,
+        /// The latest dedup ids that the handler has got, oldest first: each with its mailbox.
+        pub dedup_ids: Vec<(SmolStr, SmolStr)>,
     }
 }
 

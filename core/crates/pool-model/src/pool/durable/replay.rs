@@ -9,6 +9,7 @@ mod enqueues;
 pub mod events;
 mod failures;
 mod lines;
+pub mod markers;
 mod new_work;
 #[cfg(test)]
 mod tests;
@@ -20,6 +21,7 @@ use smol_str::SmolStr;
 
 use self::events::{CallEnd, Delivery, DeliveryRange, Enqueued, Event};
 pub use self::failures::FailedAttempt;
+use self::markers::Marker;
 use super::idleness::RUNNING_BRANCH_MS;
 use crate::pool::NEVER;
 use crate::pool::checkpoint::{Checkpoint, CheckpointKind, Stored};
@@ -163,7 +165,7 @@ impl Replay {
         replay.last_number = previous;
         replay.events = events;
         if has_forgotten {
-            replay.events.push(Event::PassedOver(DeliveryRange { start: 1, end: previous + 1 }));
+            replay.leave_recorded_path(checkpoints);
         }
         for (name, Stored { checkpoint, .. }) in checkpoints {
             if !replay.recorded.contains_key(name) && may_be_awaited(checkpoint) {
@@ -171,6 +173,14 @@ impl Replay {
             }
         }
         replay
+    }
+
+    /// Notes that an operator has changed the path. No run has to make the calls of earlier ones any more.
+    pub(super) fn leave_recorded_path(&mut self, checkpoints: &BTreeMap<SmolStr, Stored>) {
+        let newest = checkpoints.values().map(|stored| stored.checkpoint.began).max();
+        self.events.push(Event::PassedOver(DeliveryRange { start: 1, end: self.last_number + 1 }));
+        self.events.extend(newest.map(|time| Marker::Repaired(time).event()));
+        self.require_nothing();
     }
 
     fn expect(&mut self, delivery: Delivery, is_optional: bool) {
@@ -273,9 +283,7 @@ impl Replay {
     pub fn next(&self) -> Next {
         let Some(&(rank, call)) = self.ready.first() else { return Next::Nothing };
         if self.missing_call().is_some() {
-            // The language's own time-out has to fire again, and takes as long as it did.
-            let abandoned_ms = self.open.values().map(|open| open.delivery.open_ms).max();
-            Next::WaitMs(PASS_OVER_MS + abandoned_ms.unwrap_or(0).max(self.slowest_branch_ms))
+            Next::WaitMs(self.catch_up_ms())
         } else if self.optional.first().is_some_and(|(other, _)| *other < rank) {
             Next::WaitMs(OPTIONAL_CALL_MS)
         } else if self.is_unsettled {
@@ -285,8 +293,40 @@ impl Replay {
         }
     }
 
+    /// For how long a replay may stand still before a missing call counts as not made.
+    #[must_use]
+    pub fn catch_up_ms(&self) -> u64 {
+        // The language's own time-out has to fire again, and takes as long as it did.
+        let abandoned_ms = self.open.values().map(|open| open.delivery.open_ms).max();
+        PASS_OVER_MS + abandoned_ms.unwrap_or(0).max(self.slowest_branch_ms)
+    }
+
+    /// The first call whose end an earlier run has got, and that this run has not made.
+    #[must_use]
+    pub fn first_unasked(&self) -> Option<&SmolStr> {
+        let is_unasked = |(number, name): &(&u64, &SmolStr)| {
+            self.recorded
+                .get(*name)
+                .is_some_and(|left| left.iter().any(|delivery| delivery.number == **number))
+        };
+        self.required.iter().find(is_unasked).map(|(_, name)| name)
+    }
+
+    /// Whether an earlier run has got an end of a call with this name, which this run has not asked for yet.
+    #[must_use]
+    pub fn has_recorded(&self, name: &str) -> bool {
+        self.recorded.get(name).is_some_and(|left| !left.is_empty())
+    }
+
+    /// The name of the call that has begun last.
+    #[must_use]
+    pub const fn last_begun(&self) -> &SmolStr {
+        &self.last_begun
+    }
+
     /// The call that an earlier run has made before it got the first of the ready outcomes.
-    fn missing_call(&self) -> Option<&SmolStr> {
+    #[must_use]
+    pub fn missing_call(&self) -> Option<&SmolStr> {
         let (rank, call) = self.ready.first()?;
         let (&number, name) = self.required.first_key_value()?;
         let after = &self.open[call].delivery.after;
@@ -388,6 +428,10 @@ impl Replay {
         !self.required.is_empty()
     }
 
+    pub(super) fn required_count(&self) -> usize {
+        self.required.len()
+    }
+
     /// Whether a call has its outcome, and waits for its turn.
     #[must_use]
     pub fn has_ready(&self) -> bool {
@@ -456,6 +500,12 @@ impl Replay {
     #[must_use]
     pub fn stored(&self) -> &[Event] {
         &self.events[..self.stored]
+    }
+
+    /// Drops the events that the engine does not have. None may be on their way to it.
+    pub fn discard_unstored(&mut self) {
+        self.events.truncate(self.stored);
+        self.lines = lines::Lines::default();
     }
 
     /// It has got this many more.

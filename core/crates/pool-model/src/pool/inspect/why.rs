@@ -67,6 +67,8 @@ pub struct WaitContext {
     pub notes: Notes,
     /// The runs that fill the workers and the limits.
     pub load: Load,
+    /// How its workflow has left the recorded path, if it has.
+    pub divergence: Option<String>,
     /// How many tasks are ahead of it in its queue or line.
     pub ahead: usize,
     /// The predecessor or the child that it waits for, or the holder of its key, and why that has not ended.
@@ -118,6 +120,14 @@ pub fn why(task: &Task, context: &WaitContext) -> Why {
             run_now,
         )
         .ending(until),
+        state if state.is_timed() && (1..=context.now).contains(&head.deadline) => due(task, context),
+        State::Waiting if let Some(divergence) = &context.divergence => Why::new(
+            WaitCause::Diverged,
+            divergence.clone(),
+            format!(
+                "deploy code that makes the recorded calls; or retry the task {id} and accept its divergence"
+            ),
+        ),
         State::Waiting if head.at > context.now => suspended(task, context),
         State::Delayed if head.at > context.now => {
             Why::new(WaitCause::Delay, format!("its delay ends in {left}"), run_now).ending(until)

@@ -5,7 +5,7 @@ use smol_str::SmolStr;
 
 use crate::pool::TaskId;
 use crate::pool::records::{InBatch, Spec, Task};
-use crate::pool::task::Options;
+use crate::pool::task::{Options, TokenSeed};
 use crate::pool::wire::{Wire, codes, structs};
 
 /// In the id of a task of `on_dead`, it is between the id of the dead letter and the stamp of its death.
@@ -55,13 +55,23 @@ impl Task {
     /// Where it comes from, unless a program or a schedule has added it.
     #[must_use]
     pub fn origin(&self) -> Option<Origin> {
+        Origin::read(&mut self.behind_spec()?)
+    }
+
+    /// The seed that its parent has put behind its origin.
+    #[must_use]
+    pub fn token_seed(&self) -> Option<TokenSeed> {
+        <(Origin, TokenSeed)>::read(&mut self.behind_spec()?).map(|(_, seed)| seed)
+    }
+
+    fn behind_spec(&self) -> Option<Bytes> {
         // The tasks of a batch have its fingerprint in that place.
         if self.spec.batch != InBatch::No {
             return None;
         }
         let mut rest = self.head.spec.clone();
         Spec::read(&mut rest)?;
-        Origin::read(&mut rest)
+        Some(rest)
     }
 
     /// The options and the payload in its body. Of the options of a dead letter, its task of `on_dead` has only the headers.

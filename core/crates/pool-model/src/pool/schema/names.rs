@@ -46,7 +46,7 @@ const BYTE_STRINGS: &[Group<&[u8]>] = &[
     ("Part", by_name!(part: CHECKPOINT CHILD DECLINED ERROR FAILURES INBOX INPUT KEPT LOG MESSAGE LOCATION)),
     ("Part", by_name!(part: UPDATES PROGRESS SHARED_INPUT STEP SUMMARY TRANSIENT)),
     ("Key", by_name!(keys: ARCHIVE DEAD_CURSOR)),
-    ("Part", by_name!(part: CLOSED COMPENSATES DEAD_LETTER MAILBOX STEP_FAILURE)),
+    ("Part", by_name!(part: CLOSED COMPENSATES DEAD_LETTER MAILBOX SHARES_KEY STEP_FAILURE)),
     (
         "Task",
         &[

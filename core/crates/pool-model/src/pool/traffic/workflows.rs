@@ -68,7 +68,13 @@ impl Traffic {
 
     fn mark_of_run(&mut self) -> Command {
         let claim = self.claim(State::Running);
-        let part = self.pick(&[part::COMPENSATES, part::COMPENSATES, part::CLOSED, part::STEP_FAILURE]);
+        let part = self.pick(&[
+            part::COMPENSATES,
+            part::COMPENSATES,
+            part::CLOSED,
+            part::STEP_FAILURE,
+            part::SHARES_KEY,
+        ]);
         let value = if part == part::STEP_FAILURE {
             let retried_step = if self.one_in(3) { "".into() } else { self.checkpoint_name() };
             StepFailure { retried_step, at: self.now, error: self.value() }.encode()

@@ -140,12 +140,46 @@ function machine.suspend_run(task, at, seen)
   task.crashes = 0
   if not has_seen_all or is_due or header.format ~= <FORMAT> then return machine.requeue(task, 0) end
   set_state(task, <State.Waiting>, min(at, <NEVER>))
-  if task.spec.at_once > 1 then release_key(task) end
+  if task.spec.at_once > 1 and get(parts_of(task) .. '<Part.SHARES_KEY>') then release_key(task) end
+end
+
+-- Appends the late signals to a list of names and values. Returns false if the handler has to run once more to see them.
+local function add_late_signals(signals, task, seen)
+  local updates = machine.summary(task).updates
+  if seen > updates then return false end
+  for update = seen + 1, updates do
+    local title = get(parts_of(task) .. '<Part.UPDATES>' .. number(update))
+    if not title or title == '<Task.CANCEL_SIGNAL>' then return false end
+    local signal = machine.checkpoint(task, title)
+    if signal and signal.kind == <CheckpointKind.Signal> and signal.state == <CheckpointState.Done> then
+      signals[#signals + 1] = { title, signal.value }
+    end
+  end
+  return true
+end
+
+-- The twin of `renumber` in the model's durable/mailbox.rs.
+local function renumber(signals)
+  local counts = {}
+  for _, signal in ipairs(signals) do
+    local prefix = string.match(signal[1], '^(.* %(message )%d+%)$')
+    if prefix then
+      counts[prefix] = (counts[prefix] or 0) + 1
+      signal[1] = prefix .. counts[prefix] .. ')'
+    end
+  end
 end
 
 function machine.begin_again(task, restart)
-  local updates, body, signals, at = record('<Restart>', restart)
-  if updates ~= machine.summary(task).updates then return machine.requeue(task, 0) end
+  local updates, body, count, at = record('<Restart>', restart)
+  if not updates then return machine.requeue(task, 0) end
+  local signals = {}
+  for position = 1, count do
+    local title, value, behind = read('<Layout.NAME_AND_BLOB>', restart, at)
+    signals[position], at = { title, value }, behind
+  end
+  if not add_late_signals(signals, task, updates) then return machine.requeue(task, 0) end
+  if #signals > count then renumber(signals) end
   machine.clear_step_failure(task)
   local lasting = {}
   for _, part in ipairs({ '<Part.COMPENSATES>', '<Part.DEAD_LETTER>' }) do lasting[part] = get(parts_of(task) .. part) or nil end
@@ -153,11 +187,7 @@ function machine.begin_again(task, restart)
   task.order, task.has_parts, task.crashes = stamp(), 0, 0
   put_body(task, body)
   for part, value in pairs(lasting) do put_part(task, part, value) end
-  for _ = 1, signals do
-    local title, value, behind = read('<Layout.NAME_AND_BLOB>', restart, at)
-    machine.put_checkpoint(task, title, machine.new_signal(0, value))
-    at = behind
-  end
+  for _, signal in ipairs(signals) do machine.put_checkpoint(task, signal[1], machine.new_signal(0, signal[2])) end
   machine.requeue(task, 0)
 end
 

@@ -64,7 +64,7 @@ impl Peer {
     /// A caller that has just met the ring gives each member time for its first heartbeat. Otherwise it would choose another runner than
     /// all other callers.
     fn may_run(&self, peer: PeerId) -> bool {
-        let is_expected = self.company.heard(peer).is_none() && self.silence(peer) <= 2 * BEAT;
+        let is_expected = self.liveness.heard(peer).is_none() && self.silence(peer) <= 2 * BEAT;
         self.is_responsive(peer) || is_expected
     }
 

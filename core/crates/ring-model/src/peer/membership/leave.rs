@@ -54,7 +54,7 @@ impl Peer {
     pub fn unmoved(&self) -> usize {
         let Some(view) = &self.view else { return 0 };
         if view.is_moving() {
-            let beats = view.members().into_iter().filter_map(|id| self.company.last(id));
+            let beats = view.members().into_iter().filter_map(|id| self.liveness.last(id));
             let incoming: usize = beats.map(|beat| beat.load.incoming as usize).sum();
             // Members of protocol 4 do not say what they lack.
             return if incoming > 0 { incoming } else { self.outgoing() };
@@ -86,13 +86,13 @@ impl Peer {
         if members.contains(&self.me.id) {
             // The last one takes what it has with it, when nobody is about to join, or still has something for it.
             return members.len() == 1
-                && self.company.is_last(self.me.id, self.now.here)
+                && self.liveness.is_last(self.me.id, self.now.here)
                 && !self.is_stranded();
         }
         // Those who stay have to know that: they cannot choose another view without this peer before.
-        let knows = |id: &PeerId| self.company.view(*id) >= Some(view.id());
+        let knows = |id: &PeerId| self.liveness.view(*id) >= Some(view.id());
         let mut records = self.partitions.iter();
-        members.iter().all(|id| knows(id) || !self.company.is_there(*id, self.now.here))
+        members.iter().all(|id| knows(id) || !self.liveness.is_there(*id, self.now.here))
             && records.all(|(partition, records)| {
                 records.is_empty() || self.is_handed_over(view, *partition, records)
             })

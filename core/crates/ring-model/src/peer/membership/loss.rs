@@ -96,7 +96,7 @@ impl Peer {
         others.retain(|id| {
             *id != self.me.id && !lost.contains(id) && !view.is_lost(*id) && !self.is_replaced(&view, *id)
         });
-        let echoed = others.iter().map(|id| self.company.echoed(*id)).min().unwrap_or(Some(now));
+        let echoed = others.iter().map(|id| self.liveness.echoed(*id)).min().unwrap_or(Some(now));
         let Report { doubt, lease, .. } = self.evidence.report;
         let by_peers = echoed.filter(|_| doubt == Doubt::None);
         let renewed = by_peers.max(lease.map(|lease| lease.renewed));
@@ -114,7 +114,7 @@ impl Peer {
 
     /// For how many milliseconds a member has not been there.
     pub(crate) fn silence(&self, peer: PeerId) -> u64 {
-        let heard = self.company.heard(peer).unwrap_or(self.turned).max(self.awake.unwrap_or(self.now.here));
+        let heard = self.liveness.heard(peer).unwrap_or(self.turned).max(self.awake.unwrap_or(self.now.here));
         if peer == self.me.id { 0 } else { self.now.here.saturating_sub(heard) }
     }
 
@@ -176,7 +176,7 @@ impl Peer {
         } else {
             (ended.clone(), THERE)
         };
-        let called = |id| self.company.called(id).max(self.awake).unwrap_or(now);
+        let called = |id| self.liveness.called(id).max(self.awake).unwrap_or(now);
         proven.retain(|id| *id != self.me.id && view.has(*id) && now >= called(*id) + silence);
         proven
     }

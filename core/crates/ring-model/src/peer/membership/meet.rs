@@ -21,7 +21,7 @@ use crate::{PartitionId, PeerId};
 impl Peer {
     /// Whether a peer belongs to an older ring, to which this one will go over as well.
     pub(crate) fn has_gone_over(&self, peer: PeerId) -> bool {
-        let (theirs, mine) = (self.company.view(peer), self.view_id());
+        let (theirs, mine) = (self.liveness.view(peer), self.view_id());
         theirs.zip(mine).is_some_and(|(theirs, mine)| theirs.ring > mine.ring)
     }
 

@@ -60,7 +60,7 @@ impl Peer {
             let reach = if must_reach_all { view.members().len() as u32 } else { reach };
             !lost.contains(&beat.member.id) && self.admits(view, tiers, beat, reach)
         };
-        members.extend(self.company.there(self.now.here).filter(joins).map(|beat| beat.member));
+        members.extend(self.liveness.there(self.now.here).filter(joins).map(|beat| beat.member));
         if members.is_empty() {
             members.extend(last); // all leave: one stays until the others have gone
         }
@@ -87,7 +87,7 @@ impl Peer {
     /// The tiers that the ring has, and those that peers ask for.
     fn wanted_tiers(&self, view: &View) -> Tiers {
         let has = view.newest().tiers();
-        let wanted = self.company.there(self.now.here).map(|beat| beat.tiers).fold(has, Tiers::union);
+        let wanted = self.liveness.there(self.now.here).map(|beat| beat.tiers).fold(has, Tiers::union);
         if wanted == has || self.has_old_member(view) { has } else { wanted }
     }
 
@@ -97,7 +97,7 @@ impl Peer {
         if view.newest().has(id) || view.lost().contains(&id) || beat.leaves || self.is_gone(&beat.member) {
             return false;
         }
-        match self.company.view(id) {
+        match self.liveness.view(id) {
             _ if is_old => tiers == Tiers::default(),
             // It keeps the view of its own ring until it is a member here.
             Some(theirs) if theirs.ring != view.id().ring => true,
@@ -112,13 +112,13 @@ impl Peer {
 
     /// Whether a later incarnation of a member of the older layout is there.
     pub(crate) fn is_replaced(&self, view: &View, peer: PeerId) -> bool {
-        self.company.there(self.now.here).any(|beat| view.follows(&beat.member, peer))
+        self.liveness.there(self.now.here).any(|beat| view.follows(&beat.member, peer))
     }
 
     /// Whether a member that the ring waits for was restarted. Once its successor is a member, nobody waits for its memory.
     fn has_successor(&self, view: &View) -> bool {
         let is_restarted = |id: &PeerId| {
-            let mut staying = self.company.there(self.now.here).filter(|beat| !beat.leaves);
+            let mut staying = self.liveness.there(self.now.here).filter(|beat| !beat.leaves);
             staying.any(|beat| view.follows(&beat.member, *id))
         };
         self.awaited_for(THERE).iter().any(is_restarted)
@@ -127,7 +127,7 @@ impl Peer {
     /// Whether a peer has said that it leaves.
     #[must_use]
     pub fn leaves(&self, peer: PeerId) -> bool {
-        self.company.last(peer).is_some_and(|beat| beat.leaves)
+        self.liveness.last(peer).is_some_and(|beat| beat.leaves)
     }
 
     /// Whether a peer is dead for all that is known: silent for long, or there is a later incarnation of it.
@@ -135,14 +135,14 @@ impl Peer {
         let now = self.now.here;
         // A peer that has come back to a later view needs a moment to hear its members.
         (self.silence(member.id) >= self.patience_with(member.id) && now >= self.turned + 2 * THERE)
-            || self.company.there(now).any(|beat| beat.member.follows(member))
+            || self.liveness.there(now).any(|beat| beat.member.follows(member))
             || self.has_gone_over(member.id)
     }
 
     /// Whether enough owners of each partition have it, and all that are there.
     fn is_settled(&self, view: &View) -> bool {
         let layout = view.newest();
-        let is_synced = |id: &PeerId| self.company.synced(*id, view.id().ring) >= Some(layout.number());
+        let is_synced = |id: &PeerId| self.liveness.synced(*id, view.id().ring) >= Some(layout.number());
         let (synced, others): (BTreeSet<PeerId>, BTreeSet<PeerId>) =
             layout.members().iter().map(|member| member.id).partition(is_synced);
         let has_enough = |partition| {
@@ -150,7 +150,7 @@ impl Peer {
             let left = owners.iter().filter(|owner| !view.skips(partition, **owner)).count();
             owners.iter().filter(|owner| synced.contains(owner)).count() >= enough(owners.len()).min(left)
         };
-        !others.iter().any(|id| self.company.is_there(*id, self.now.here))
+        !others.iter().any(|id| self.liveness.is_there(*id, self.now.here))
             && layout.partitions().all(has_enough)
     }
 }

@@ -62,7 +62,7 @@ impl Peer {
         let members = view.members();
         self.delays.retain(|peer| members.contains(&peer));
         self.evidence.declared.retain(|peer| members.contains(peer));
-        self.company.forget(&members, now);
+        self.liveness.forget(&members, now);
         self.sync.begin_view();
         // Whether it is the newest one shows when most members are in it.
         (self.view, self.turned, self.offer) = (Some(view), now, now);
@@ -102,14 +102,14 @@ impl Peer {
         let Some(view) = self.view.clone() else { return self.begin_ring() };
         let (now, all) = (self.now.here, view.oldest().members());
         let is_here = |member: &&Member| {
-            self.company.is_there(member.id, now)
-                && self.company.view(member.id) == Some(view.id())
-                && self.company.heard(member.id) >= Some(self.woke)
+            self.liveness.is_there(member.id, now)
+                && self.liveness.view(member.id) == Some(view.id())
+                && self.liveness.heard(member.id) >= Some(self.woke)
         };
         if all.iter().filter(is_here).count() >= majority(all.len()) {
             self.contact = now;
         }
-        if self.company.there(now).any(|beat| beat.member.follows(&self.me)) {
+        if self.liveness.there(now).any(|beat| beat.member.follows(&self.me)) {
             return self.end();
         }
         let lost = self.given_up(&view);
@@ -151,10 +151,10 @@ impl Peer {
             voters = left_of(view.newest().members());
         }
         if voters.is_empty() {
-            let there = self.company.there(self.now.here).filter(|beat| !beat.leaves);
+            let there = self.liveness.there(self.now.here).filter(|beat| !beat.leaves);
             voters = there
                 .map(|beat| beat.member.id)
-                .filter(|id| self.company.view(*id) == Some(view.id()))
+                .filter(|id| self.liveness.view(*id) == Some(view.id()))
                 .collect();
         }
         let needed = most.min(voters.len());
@@ -182,10 +182,10 @@ impl Peer {
     /// There is no ring, as far as is known here. If enough peers are there that know of none, they begin one.
     fn begin_ring(&mut self) {
         let now = self.now.here;
-        let has_ring = |id| self.company.view(id).is_some();
-        let is_found = self.company.callers(now).any(|beat| !beat.is_client && has_ring(beat.member.id));
+        let has_ring = |id| self.liveness.view(id).is_some();
+        let is_found = self.liveness.callers(now).any(|beat| !beat.is_client && has_ring(beat.member.id));
         let members: Vec<Member> =
-            self.company.there(now).filter(|beat| !beat.leaves).map(|beat| beat.member).collect();
+            self.liveness.there(now).filter(|beat| !beat.leaves).map(|beat| beat.member).collect();
         let is_wanted = !is_found && !self.rules.is_client && members.len() >= self.rules.min_members;
         let rank = members.iter().position(|member| member.id == self.me.id);
         let voters = members.iter().map(|member| member.id).collect();
@@ -225,7 +225,7 @@ impl Peer {
         if !view.layouts().all(|layout| layout.has(self.me.id)) || self.reach(view) < members {
             return false;
         }
-        let mut heard = self.company.there(self.now.here);
+        let mut heard = self.liveness.there(self.now.here);
         let is_split = heard.any(|beat| self.was_removed(view, beat.member.id) && beat.reaches < members);
         self.was_removed(view, proposer) || (is_split && self.next_step(view, &self.given_up(view)).is_none())
     }

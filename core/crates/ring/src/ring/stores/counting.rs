@@ -38,17 +38,17 @@ impl Multistore {
     /// Adds to a counter with the next write, and returns the sum.
     pub(crate) async fn count_up(&self, key: &str, by: i64, options: EditOptions) -> Result<i64> {
         let (store, (answer, sum)) = (self.store(), oneshot::channel());
-        let line = (store.key(key), store.options(options.answers, options.timeout, options.stand_in));
+        let batch_key = (store.key(key), store.options(options.answers, options.timeout, options.stand_in));
         let shared = &store.ring().shared;
         let closed = || crate::ring::closed().at(NAME, self.name());
         store.ring().peer(|_| ()).map_err(|_| closed())?;
-        match shared.counting.lock().waiting.entry(line.clone()) {
+        match shared.counting.lock().waiting.entry(batch_key.clone()) {
             Entry::Occupied(mut waiting) => waiting.get_mut().push((by, answer)),
             Entry::Vacant(idle) => {
                 idle.insert(vec![(by, answer)]);
                 // In a task of its own: a caller that gives up must not end the write of the others.
                 let (this, key) = (self.clone(), key.to_owned());
-                shared.tasks.spawn(async move { this.write_all(&key, line, options).await });
+                shared.tasks.spawn(async move { this.write_all(&key, batch_key, options).await });
             }
         }
         tokio::select! {
@@ -59,13 +59,13 @@ impl Multistore {
     }
 
     /// Writes the increments that wait, until there are none.
-    async fn write_all(&self, key: &str, line: (Key, Options), options: EditOptions) {
+    async fn write_all(&self, key: &str, batch_key: (Key, Options), options: EditOptions) {
         loop {
             let batch = {
                 let waiting = &mut self.store().ring().shared.counting.lock().waiting;
-                match waiting.get_mut(&line).map(std::mem::take).filter(|batch| !batch.is_empty()) {
+                match waiting.get_mut(&batch_key).map(std::mem::take).filter(|batch| !batch.is_empty()) {
                     Some(batch) => batch,
-                    None => break drop(waiting.remove(&line)),
+                    None => break drop(waiting.remove(&batch_key)),
                 }
             };
             let mut sum = match batch.iter().try_fold(0_i64, |total, (by, _)| total.checked_add(*by)) {

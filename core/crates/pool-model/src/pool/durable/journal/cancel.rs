@@ -14,8 +14,21 @@ use crate::pool::checkpoint::{CANCEL_SIGNAL, CANCELLED, Checkpoint, CheckpointKi
 use crate::pool::durable::replay::CallId;
 use crate::pool::durable::replay::events::{Event, Interruption};
 
+/// What the error with which a handler ends has to do with its cancel.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum CancelShare {
+    /// Its language has found no cancel in it.
+    #[default]
+    Unknown,
+    /// The cancel is one of its causes, or is in a group with other errors.
+    Some,
+    /// It is the cancel, or a group of nothing else.
+    All,
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Cancel {
+    share: CancelShare,
     /// The calls that have yet to raise it in this run.
     calls: BTreeSet<SmolStr>,
     /// Whether all of them are known. Later calls are compensations.
@@ -117,6 +130,23 @@ impl Journal {
         }
         self.cancel.calls.remove(name);
         self.cancel.raised.push(name.into());
+    }
+
+    /// Whether a handler that fails with this text does so with the error of any call.
+    #[must_use]
+    pub fn blames_failure(&self, error: &str) -> bool {
+        self.failed_calls().iter().any(|name| self.replay.is_blamed(name, error))
+    }
+
+    /// The handler ends with an error that has the cancel in it.
+    pub const fn blame_cancel(&mut self, share: CancelShare) {
+        self.cancel.share = share;
+    }
+
+    /// See [`Journal::blame_cancel`].
+    #[must_use]
+    pub const fn cancel_share(&self) -> CancelShare {
+        self.cancel.share
     }
 
     /// The handler begins a call, or adds a task.

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use smol_str::SmolStr;
 
-use super::{Journal, LATE_BRANCH_PREFIX};
+use super::{Journal, is_internal_signal};
 use crate::pool::checkpoint::{
     Checkpoint, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Stored,
 };
@@ -28,6 +28,7 @@ pub(super) struct Delivered {
     last_signal: Option<(SmolStr, CallId)>,
     /// A signal that came while the handler went on waiting for something else.
     background_signal: Option<SmolStr>,
+    last_name: SmolStr,
 }
 
 impl Journal {
@@ -65,6 +66,7 @@ impl Journal {
     pub fn deliver(&mut self, call: CallId) {
         let Some(name) = self.replay.name_of(call).cloned() else { return };
         self.moves += 1;
+        self.delivered.last_name = name.clone();
         self.replay.deliver(call, self.kind_of(&name) == Some(CheckpointKind::Once));
         let Some(stored) = self.get(&name).filter(|_| self.replay.has_delivered(&name)) else { return };
         let bytes = stored.value.len();
@@ -75,6 +77,12 @@ impl Journal {
             self.delivered.background_signal = Some(signal);
         }
         self.note_usage(&name, bytes);
+    }
+
+    /// The name of the call whose end the handler has got last.
+    #[must_use]
+    pub const fn last_delivered(&self) -> &SmolStr {
+        &self.delivered.last_name
     }
 
     pub(super) fn kind_of(&self, name: &str) -> Option<CheckpointKind> {
@@ -139,7 +147,7 @@ impl Journal {
             let may_be_taken_earlier = stored.checkpoint.due > 0 && !self.replay.has_begun(name);
             let is_taken =
                 may_be_taken_earlier || self.replay.has_delivered(name) || winners.contains(name.as_bytes());
-            stored.checkpoint.is_accepted_signal() && !is_taken && !name.starts_with(LATE_BRANCH_PREFIX)
+            stored.checkpoint.is_accepted_signal() && !is_taken && !is_internal_signal(name)
         };
         let mut untaken: Vec<_> = self.checkpoints.iter().filter(is_untaken).collect();
         untaken.sort_by_key(|(_, stored)| stored.checkpoint.order);

@@ -11,7 +11,30 @@ use crate::pool::TaskId;
 use crate::pool::checkpoint::MAX_CHECKPOINTS;
 use crate::pool::keys::{Fields, Key};
 
+/// Turns the fingerprint of a call without its cursor into one that no call has.
+const WITHOUT_CURSOR: u64 = 0x6375_7273_6f72;
+
 impl Replay {
+    /// The fingerprint that a call without an id would have, if the handler had read no checkpoint. `None` if it has read none.
+    #[must_use]
+    pub fn fingerprint_without_cursor(&self, identity: Key, payload: &[u8]) -> Option<u64> {
+        self.cursor.map(|_| hash::stable(&identity.number(0).number(hash::stable(payload))))
+    }
+
+    /// Whether an earlier run has added a task with the same arguments, after it had read other checkpoints. The new call may be a
+    /// repeat of that one, or the next round of a loop.
+    #[must_use]
+    pub fn may_repeat_enqueue(&self, without_cursor: u64) -> bool {
+        [without_cursor, without_cursor ^ WITHOUT_CURSOR]
+            .iter()
+            .any(|fingerprint| self.enqueued.get(fingerprint).is_some_and(|tasks| !tasks.is_empty()))
+    }
+
+    /// Notes a new task for [`Replay::may_repeat_enqueue`].
+    pub fn note_enqueued_at_cursor(&mut self, without_cursor: u64) {
+        self.note_enqueued(Enqueued { fingerprint: without_cursor ^ WITHOUT_CURSOR, ..Enqueued::default() });
+    }
+
     /// What a call is recognised by. `identity` has its kind, tenant and key.
     #[must_use]
     pub fn fingerprint(&self, identity: Key, own_id: Option<&str>, payload: &[u8]) -> u64 {

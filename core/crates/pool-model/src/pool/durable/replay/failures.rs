@@ -7,7 +7,8 @@ use smol_str::SmolStr;
 
 use super::Replay;
 use super::events::{AttemptProgress, CallEnd, Delivery, DeliveryRange, Event};
-use crate::pool::checkpoint::subject;
+use super::markers::{Marker, last_blamed};
+use crate::pool::checkpoint::is_subject_of;
 
 /// A call of this run that has ended without its outcome.
 #[derive(Debug)]
@@ -79,10 +80,12 @@ impl Replay {
             .map(|error| &error.name)
     }
 
-    /// Whether a handler that fails with this text does so with the error of this call.
+    /// Whether a handler that fails with this text does so with the error of this call. The text counts only if the failure has no
+    /// error of a call among its causes: a handler in Rust fails with a text alone, and so does one in Go that wraps with `%v`.
     #[must_use]
     pub fn is_blamed(&self, name: &str, text: &str) -> bool {
-        self.failures.blamed.contains(name) || text.contains(&subject(name))
+        let blamed = &self.failures.blamed;
+        if blamed.is_empty() { is_subject_of(text, name) } else { blamed.contains(name) }
     }
 
     /// A call that the handler has cancelled, and after which it has made no other.
@@ -104,13 +107,6 @@ impl Replay {
         let names = self.failures.errors.iter().map(|error| &error.name);
         self.failures.released =
             names.filter(|name| is_function(name) && !self.has_delivered(name)).cloned().collect();
-    }
-
-    /// Whether the handler fails with the error of a function.
-    #[must_use]
-    pub fn ends_with_failed_function(&self) -> bool {
-        let Failures { errors, blamed, .. } = &self.failures;
-        errors.iter().any(|error| error.end.is_failure() && blamed.contains(&error.name))
     }
 
     /// What a language needs to make the stored error of this function again.
@@ -171,6 +167,10 @@ impl Replay {
                 outcome_count: self.failures.outcomes.len() as u64,
                 cursor_hash: self.cursor.unwrap_or(0),
             }));
+        }
+        let blamed = Vec::from_iter(self.failures.blamed.iter().cloned());
+        if !text.is_empty() && blamed != last_blamed(&self.events) {
+            self.events.push(Marker::Blamed(blamed).event());
         }
         if self.new_work.is_asked_for {
             self.log_new_work();

@@ -4,10 +4,7 @@ use std::collections::BTreeSet;
 
 use super::Replay;
 use super::events::Event;
-
-/// An [`Event::Retried`] with this name ends a run that has asked for new work. Release 0.4.0 would give a task up for a new
-/// kind of event, but it ignores a name that no call has.
-const MARKER: &str = "\0postponed";
+use super::markers::Marker;
 
 #[derive(Debug, Default)]
 pub(super) struct NewWork {
@@ -20,7 +17,7 @@ pub(super) struct NewWork {
 }
 
 pub(super) fn is_marker(event: &Event) -> bool {
-    matches!(event, Event::Retried(name) if name == MARKER)
+    Marker::of(event) == Some(Marker::Postponed)
 }
 
 impl Replay {
@@ -52,7 +49,7 @@ impl Replay {
     pub(super) fn log_new_work(&mut self) {
         self.lines = super::lines::Lines::default();
         if !self.events.last().is_some_and(is_marker) {
-            self.events.push(Event::Retried(MARKER.into()));
+            self.events.push(Marker::Postponed.event());
         }
     }
 }

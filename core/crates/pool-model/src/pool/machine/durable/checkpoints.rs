@@ -4,13 +4,15 @@
 //! So no wake-up is lost.
 
 use bytes::Bytes;
+use smol_str::SmolStr;
 
 use crate::pool::NEVER;
 use crate::pool::checkpoint::{
-    Checkpoint, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Restart, Seen, StepFailure,
-    Stored, Summary,
+    CANCEL_SIGNAL, Checkpoint, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Restart, Seen,
+    StepFailure, Stored, Summary,
 };
 use crate::pool::command::{End, Record, Signal};
+use crate::pool::durable::mailbox::renumber;
 use crate::pool::keys::{self, Fields, part};
 use crate::pool::machine::{CONFLICT, DONE, FENCED, FORMAT, Machine, NOT_FOUND, Reply, UPGRADE_DELAY_MS};
 use crate::pool::records::{State, Task};
@@ -160,16 +162,39 @@ impl Machine<'_> {
             return self.requeue(task, 0);
         }
         self.set_state(&mut task, State::Waiting, end.at.min(NEVER), 0);
-        if task.spec.at_once > 1 {
+        // Its children need the key, and could never start if waiting parents held all its places.
+        if task.spec.at_once > 1 && self.get(&keys::parts(&task).then(part::SHARES_KEY)).is_some() {
             self.release_key(&mut task);
         }
     }
 
-    /// Starts a task afresh, unless a signal has come that its run does not know.
+    /// The signals that have come after this count of updates. `None` if the handler has to run once more to see them.
+    fn late_signals(&self, task: &Task, seen: u64) -> Option<Vec<(SmolStr, Bytes)>> {
+        let mut signals = Vec::new();
+        for number in seen..seen + self.summary(task).updates.checked_sub(seen)? {
+            // Release 0.3.0 logs no name.
+            let name = self.get(&keys::parts(task).then(part::UPDATES).number(number + 1))?;
+            if name == CANCEL_SIGNAL {
+                return None;
+            }
+            if let Some(signal) = self.checkpoint(task, &name).filter(|it| it.checkpoint.is_accepted_signal())
+            {
+                signals.push((keys::text(&name), signal.value));
+            }
+        }
+        Some(signals)
+    }
+
+    /// Starts a task afresh, with the signals that its run has not taken, and those that have come since.
     pub(crate) fn begin_again(&mut self, mut task: Task, restart: &Bytes) {
-        let restart =
-            Restart::decode(restart.clone()).filter(|restart| restart.updates == self.summary(&task).updates);
-        let Some(Restart { body, signals, .. }) = restart else { return self.requeue(task, 0) };
+        let Some(Restart { updates, body, mut signals }) = Restart::decode(restart.clone()) else {
+            return self.requeue(task, 0);
+        };
+        let Some(late) = self.late_signals(&task, updates) else { return self.requeue(task, 0) };
+        if !late.is_empty() {
+            signals.extend(late);
+            renumber(&mut signals);
+        }
         self.clear_step_failure(&task, None);
         let lasting = [part::COMPENSATES, part::DEAD_LETTER]
             .map(|name| (name, self.get(&keys::parts(&task).then(name))));

@@ -10,15 +10,15 @@ use smol_str::SmolStr;
 /// Times are those of the engine.
 #[derive(Default)]
 pub(crate) struct Observations {
-    pub(super) by_kind: BTreeMap<SmolStr, Runs>,
+    pub(crate) by_kind: BTreeMap<SmolStr, Runs>,
     /// Since when its event loop is blocked; 0 if it is not.
     pub(in crate::pool::worker) blocked_since: u64,
     /// When it last looked whether the pool needs a sample.
-    pub(super) looked: u64,
+    pub(crate) looked: u64,
     /// The pool's stamp at its last sample, unless numbers were changing with time alone.
-    pub(super) quiet_stamp: Option<u64>,
+    pub(crate) quiet_stamp: Option<u64>,
     /// When it last found that the pool had not changed.
-    pub(super) quiet_until: u64,
+    pub(crate) quiet_until: u64,
 }
 
 impl Observations {

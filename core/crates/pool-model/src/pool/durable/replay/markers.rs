@@ -1,0 +1,60 @@
+//! Entries of the event log that release 0.4.0 does not know.
+//!
+//! That release gives a task up if its log has a new kind of event. But it ignores an [`Event::Retried`] with a name that no call has.
+//! So a marker is stored as such an event, with a name that begins with a zero byte.
+
+use smol_str::{SmolStr, format_smolstr};
+
+use super::events::Event;
+
+/// What a run has noted for later ones.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Marker {
+    /// The handler has asked for new work, by `postpone`.
+    Postponed,
+    /// The handler has failed with the errors of these calls.
+    Blamed(Vec<SmolStr>),
+    /// A run has left the recorded path at this time.
+    Diverged(u64),
+    /// An operator has changed the path. A replay need not reach the checkpoints that began up to this time.
+    Repaired(u64),
+}
+
+impl Marker {
+    /// The marker in an event.
+    #[must_use]
+    pub fn of(event: &Event) -> Option<Self> {
+        let Event::Retried(name) = event else { return None };
+        let mut fields = name.strip_prefix('\0')?.split('\0');
+        match fields.next()? {
+            "postponed" => Some(Self::Postponed),
+            "blamed" => Some(Self::Blamed(fields.map(SmolStr::new).collect())),
+            "diverged" => fields.next()?.parse().ok().map(Self::Diverged),
+            "repaired" => fields.next()?.parse().ok().map(Self::Repaired),
+            _ => None,
+        }
+    }
+
+    /// The event that stores it.
+    #[must_use]
+    pub fn event(&self) -> Event {
+        Event::Retried(match self {
+            Self::Postponed => "\0postponed".into(),
+            Self::Blamed(names) => {
+                ["\0blamed"].into_iter().chain(names.iter().flat_map(|name| ["\0", name])).collect()
+            }
+            Self::Diverged(time) => format_smolstr!("\0diverged\0{time}"),
+            Self::Repaired(time) => format_smolstr!("\0repaired\0{time}"),
+        })
+    }
+}
+
+/// The calls with whose errors the handler has last failed, as far as its language has told.
+#[must_use]
+pub fn last_blamed(events: &[Event]) -> Vec<SmolStr> {
+    let blamed = events.iter().rev().find_map(|event| match Marker::of(event)? {
+        Marker::Blamed(names) => Some(names),
+        _ => None,
+    });
+    blamed.unwrap_or_default()
+}
