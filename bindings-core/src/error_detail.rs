@@ -18,8 +18,13 @@ const LIMITS: [(usize, usize); 6] = [(6_000, 32), (2_000, 32), (500, 32), (100, 
 /// Errors of HTTP and database clients refer to their requests, and those have credentials.
 const SECRET_PARTS: [&str; 8] =
     ["header", "cookie", "token", "secret", "passw", "authoriz", "credential", "connectionstring"];
-const SECRET_ENDINGS: [&str; 10] =
-    ["apikey", "accesskey", "privatekey", "auth", "config", "session", "request", "url", "uri", "dsn"];
+const SECRET_ENDINGS: [&str; 8] =
+    ["apikey", "accesskey", "privatekey", "auth", "config", "session", "request", "dsn"];
+
+/// A field with such a name says which thing is meant, or how it is, and opens nothing: `authorizationId`, `token_type`.
+const HARMLESS_ENDINGS: [&str; 5] = ["id", "type", "code", "status", "reason"];
+/// Handlers decide by these headers when to try again, and name a request to its provider.
+const HARMLESS_HEADERS: [&str; 5] = ["retryafter", "ratelimit", "contenttype", "requestid", "shouldretry"];
 
 /// The detail to store; empty if the language has none.
 pub(crate) fn encode(error: &str, json: &str) -> Bytes {
@@ -46,25 +51,96 @@ fn prune(value: &mut Value, max_bytes: usize, max_causes: usize) {
         prune(item, max_bytes, max_causes);
     }
     let Value::Object(members) = value else { return };
-    members.retain(|name, member| !may_be_secret(name, member));
+    members.retain(remove_secrets);
     for (name, member) in members {
         prune(member, max_bytes, max_causes);
         match (name.as_str(), member) {
             ("text", Value::String(text)) => {
                 text.truncate(text.floor_char_boundary(max_bytes.max(MIN_TEXT_BYTES)));
             }
-            ("fields", Value::Object(fields)) => fields.retain(|_, it| it.to_string().len() <= max_bytes),
+            ("fields", Value::Object(fields)) => fields.retain(|_, field| shrink(field, max_bytes)),
             ("causes", Value::Array(causes)) => causes.truncate(max_causes),
             _ => {}
         }
     }
 }
 
-fn may_be_secret(name: &str, value: &Value) -> bool {
-    if matches!(value, Value::Null | Value::Bool(_) | Value::Number(_)) {
-        return false;
+/// Drops the largest fields of an object until it fits, so that its codes stay. Returns whether it fits.
+fn shrink(value: &mut Value, max_bytes: usize) -> bool {
+    let size = |value: &Value| value.to_string().len();
+    while size(value) > max_bytes {
+        let Some(fields) = value.get_mut("fields").and_then(Value::as_object_mut) else { return false };
+        let Some((largest, _)) = fields.iter().max_by_key(|(_, field)| size(field)) else { return false };
+        fields.remove(&largest.clone());
     }
-    let name = name.to_lowercase().replace(['_', '-'], "");
-    SECRET_PARTS.iter().any(|part| name.contains(part))
-        || SECRET_ENDINGS.iter().any(|end| name.ends_with(end))
+    true
+}
+
+fn normalised(name: &str) -> String {
+    name.to_lowercase().replace(['_', '-'], "")
+}
+
+/// Takes what may be a secret out of a field. Returns false if nothing of it may stay.
+#[expect(clippy::ptr_arg, reason = "it is the predicate of a map")]
+fn remove_secrets(name: &String, value: &mut Value) -> bool {
+    let name = normalised(name);
+    let ends_with = |endings: &[&str]| endings.iter().any(|end| name.ends_with(end));
+    let is_secret = SECRET_PARTS.iter().any(|part| name.contains(part)) || ends_with(&SECRET_ENDINGS);
+    match value {
+        Value::Null | Value::Bool(_) | Value::Number(_) => true,
+        Value::Object(_) if name.ends_with("headers") => {
+            let Some(headers) = value.get_mut("fields").and_then(Value::as_object_mut) else { return false };
+            headers.retain(|name, _| HARMLESS_HEADERS.iter().any(|part| normalised(name).contains(part)));
+            !headers.is_empty()
+        }
+        _ if is_secret => value.is_string() && ends_with(&HARMLESS_ENDINGS),
+        Value::String(url) if ends_with(&["url", "uri"]) => {
+            *url = origin_of(url);
+            !url.is_empty()
+        }
+        _ => true,
+    }
+}
+
+/// The scheme and the host of a URL. Its user, its path and its query may all be credentials, as in the address of a webhook.
+fn origin_of(url: &str) -> String {
+    let Some((scheme, rest)) = url.split_once("://") else { return String::new() };
+    let before_query = rest.split(['?', '#']).next().unwrap_or_default();
+    let host = before_query.rsplit('@').next().and_then(|rest| rest.split('/').next()).unwrap_or_default();
+    // A password with a question mark hides where the host begins.
+    if rest[before_query.len()..].contains('@') { String::new() } else { format!("{scheme}://{host}") }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn stored(fields: Value) -> Value {
+        let detail = encode("it has failed", &json!({ "node": { "fields": fields } }).to_string());
+        serde_json::from_str::<Value>(decode(&detail).1).expect("it is JSON")["node"]["fields"].take()
+    }
+
+    #[test]
+    fn ids_hosts_and_harmless_headers_stay_and_secrets_go() {
+        let fields = json!({
+            "authorizationId": "a-1", "authorization": "Bearer s", "api_key": "s",
+            "url": "https://ann:s@hooks.example/s?key=s", "uri": "https://ann:s?s@hooks.example",
+            "redirect_to_url": { "fields": { "url": "https://pay.example/3ds?client_secret=s" } },
+            "headers": { "fields": { "Retry-After": "3", "Set-Cookie": "s" } },
+        });
+        let wanted = json!({
+            "authorizationId": "a-1", "url": "https://hooks.example",
+            "redirect_to_url": { "fields": { "url": "https://pay.example" } },
+            "headers": { "fields": { "Retry-After": "3" } },
+        });
+        assert_eq!(stored(fields), wanted);
+    }
+
+    #[test]
+    fn a_large_object_keeps_its_small_fields() {
+        let large = json!({ "fields": { "a": "x".repeat(5_000), "b": "x".repeat(5_000), "decline_code": "lost_card" } });
+        assert_eq!(stored(json!({ "error": large }))["error"]["fields"]["decline_code"], "lost_card");
+    }
 }

@@ -197,13 +197,14 @@ impl Pool {
 
 /// # Writes
 impl Pool {
-    /// Replays each unfinished workflow that has run before, and returns a line for each one that diverges. Open the client with
+    /// Replays each unfinished workflow that has run before, and returns those that diverge; their `error` says how. Open the client with
     /// "memory://?replay=check", import an export of real tasks, and start a worker with the new code. No step runs there. Tasks of kinds
     /// without a worker are left out.
     ///
     /// *Errors*: `Invalid` on any other URL, and without a worker; `Timeout` if a task does not start, as under a pause; `Closed`.
     /// *Cost*: one run of each task, and three seconds more if it diverges.
-    pub async fn check_replays(self) -> Result<Vec<String>> {
-        self.0.check_replays().await
+    pub async fn check_replays(self) -> Result<Vec<TaskInfo>> {
+        let diverged = self.0.check_replays().await?;
+        Ok(diverged.into_iter().map(|(task, info)| TaskInfo::new(&task, info)).collect())
     }
 }

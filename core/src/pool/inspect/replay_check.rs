@@ -8,20 +8,20 @@ use ponos_pool_model::pool::command::Command;
 use ponos_pool_model::pool::records::{self, State};
 
 use crate::pool::shared::patience::Patience;
-use crate::pool::{Pool, TaskState};
+use crate::pool::{Pool, Task, TaskInfo, TaskState};
 
 /// How long a check waits without any task being replayed.
 const MAX_STALL: Duration = Duration::from_secs(120);
 
 impl Pool {
-    /// Replays each unfinished workflow that has run before, and returns a line for each one that diverges. Open the client with
+    /// Replays each unfinished workflow that has run before, and returns those that diverge; their `error` says how. Open the client with
     /// `memory://?replay=check`, import an export of real tasks, and start a worker with the new code. No step runs there. Tasks of
     /// kinds without a worker are left out.
     ///
     /// *Errors*: `Invalid` without `replay=check` or without a worker; `Timeout` if a task does not start, as under a pause; `Closed`.
     /// *Cost*: one run of each task, and three seconds more if it diverges.
     #[boxed]
-    pub async fn check_replays(&self) -> Result<Vec<String>> {
+    pub async fn check_replays(&self) -> Result<Vec<(Task, TaskInfo)>> {
         let checked = async {
             let _pass = self.shared.enter()?;
             if !self.shared.engine.checks_replays() {
@@ -29,15 +29,10 @@ impl Pool {
                     "a check of replays needs a copy of the tasks: open memory://?replay=check, and import them",
                 ));
             }
-            let mut lines = Vec::new();
             for part in self.members() {
                 part.replay_all().await?;
-                let tasks = part.shared.diverged_tasks().await?;
-                for (task, error) in tasks.iter().zip(part.shared.errors(&tasks).await?) {
-                    lines.push(format!("{} {}: {error}", task.spec.kind, task.id));
-                }
             }
-            Ok(lines)
+            self.tasks(TaskState::Diverged, usize::MAX).await
         };
         checked.await.map_err(|error: Error| error.at("pool.check_replays", self.name()))
     }
