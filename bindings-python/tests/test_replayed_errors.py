@@ -3,6 +3,7 @@
 import asyncio
 import json
 import subprocess
+from collections import UserDict
 from decimal import Decimal
 from http import HTTPStatus
 from types import SimpleNamespace
@@ -104,6 +105,108 @@ def test_credentials_are_not_stored(url):
     copy = replayed(url, CardError("stolen"))
     assert copy.response.status_code is HTTPStatus.PAYMENT_REQUIRED
     assert "hunter2" not in repr(vars(copy))
+
+
+BODY = {
+    "error": {
+        "type": "card",
+        "payment": {"source": {"checks": [{"cvc": "fail"}]}, "client_secret": "hunter2"},
+    }
+}
+
+
+class DictRecord(dict):
+    def __getattr__(self, name):
+        return self[name]
+
+
+class DataRecord:
+    def __init__(self, items):
+        self._data = items
+
+    def __getattr__(self, name):
+        return self._data[name] if name in self._data else object.__getattribute__(self, name)
+
+
+class ApiError(Exception):
+    """As those of Stripe, it has its body as text and as records, and its headers among its arguments."""
+
+    def __init__(self, record):
+        self.http_body = json.dumps(BODY, indent=2)
+        self.headers = {"Set-Cookie": "hunter2"}
+        self.error = json.loads(self.http_body, object_hook=record).error
+        super().__init__("declined", self.http_body, self.headers)
+
+    def __str__(self):
+        return "declined"
+
+
+@pytest.mark.parametrize("record", [DictRecord, DataRecord])
+def test_records_keep_their_attributes_at_any_depth(url, record):
+    copy = replayed(url, ApiError(record))
+    assert (copy.error.payment.source.checks[0].cvc, copy.error["type"]) == ("fail", "card")
+    assert json.loads(copy.args[1])["error"]["type"] == "card"
+    assert "hunter2" not in repr([vars(copy), copy.args])
+
+
+class Reply:
+    """As the response of requests."""
+
+    ok = False
+
+    def __init__(self, content):
+        self.status_code = 402
+        self._content = content
+        self.reads = []
+
+    @property
+    def content(self):
+        self.reads.append("the socket")
+
+    text = content
+
+    def json(self):
+        return self.content
+
+
+def failed_with(response):
+    error = OSError("402")
+    error.response = response
+    return error
+
+
+def test_a_response_keeps_its_body_without_secrets(url):
+    response = replayed(url, failed_with(Reply(json.dumps(BODY).encode()))).response
+    assert response.json()["error"]["payment"] == {"source": {"checks": [{"cvc": "fail"}]}}
+    assert (response.status_code, bool(response)) == (402, False)
+
+
+@pytest.mark.parametrize("text", ["no café", '{"b":[1.5,null],"a":"é"}', '{\n  "b": 1,\n  "a": 2\n}\n', "[1"])
+def test_a_body_keeps_its_text(url, text):
+    assert replayed(url, failed_with(Reply(text.encode()))).response.text == text
+
+
+def test_a_body_that_is_not_loaded_is_not_read(url):
+    original = Reply(False)
+    response = replayed(url, failed_with(original)).response
+    assert original.reads == []
+    with pytest.raises(AttributeError):
+        response.json()
+
+
+def test_headers_are_found_in_any_case():
+    original = Reply(b"")
+    original.headers = UserDict({"Retry-After": "3"})
+    copy = stored_error.restore(stored_error.store(failed_with(original)), list)
+    assert copy.response.headers["RETRY-AFTER"] == copy.response.headers.get("Retry-After") == "3"
+
+
+def test_an_error_of_grpc_keeps_its_code(url):
+    methods = {"__module__": "grpc", "code": lambda error: error._state, "details": lambda _: "paid"}
+    error = type("RpcError", (Exception,), methods)()
+    error._state = HTTPStatus.CONFLICT
+    copy = replayed(url, error)
+    assert (copy.code(), copy.details()) == (HTTPStatus.CONFLICT, "paid")
 
 
 def test_a_class_that_is_not_loaded_becomes_its_base():

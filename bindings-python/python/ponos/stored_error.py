@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import asyncio
 import json
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
+from dataclasses import dataclass
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
@@ -19,15 +20,34 @@ from typing import Any
 from uuid import UUID
 
 from .run import GROUP
+from .stand_ins import Headers, Record, Response
 
-#: How many objects deep attributes are kept, how many of one object or list, and how many objects in all.
+#: How many errors deep attributes are kept, how many dictionaries and lists deep, how many items of one, and how many in all.
 MAX_DEPTH = 4
-MAX_ITEMS = 64
-MAX_OBJECTS = 256
+MAX_DATA_DEPTH = 16
+MAX_ITEMS = 128
+MAX_OBJECTS = 1_024
 MAX_TEXT_LENGTH = 8_192
+MAX_JSON_LENGTH = 262_144
 
 #: The properties that are read of an object within an error. Others may read from a socket.
 STATUS = ("code", "ok", "reason", "status", "status_code")
+
+#: Those that a response of httpx or requests computes from its head.
+RESPONSE = (
+    *("encoding", "headers", "http_version", "reason_phrase", "has_redirect_location"),
+    *("is_client_error", "is_error", "is_informational", "is_redirect", "is_server_error", "is_success"),
+)
+
+#: An error of gRPC shows its status only by these methods.
+RPC_METHODS = ("code", "details")
+
+#: The usual ways to write JSON. The one that gives the original text is stored.
+_LAYOUTS: list[dict[str, Any]] = [
+    spacing | {"ensure_ascii": is_ascii}
+    for spacing in list[dict[str, Any]]([{"separators": (",", ":")}, {}, {"indent": 2}, {"indent": 4}])
+    for is_ascii in (False, True)
+]
 
 #: The classes that are stored as text, each with what reads that.
 _PARSERS: dict[type, Callable[[str], object]] = {
@@ -72,18 +92,24 @@ def _text_of(error: BaseException) -> str | None:
 class _Snapshot:
     def __init__(self) -> None:
         self._objects = 0
+        #: The ids of the objects around the current one.
+        self._path: list[int] = []
 
     def error(self, error: Any, depth: int) -> dict[str, Any]:
         bases = [kind for kind in type(error).__mro__ if issubclass(kind, BaseException)]
+        classes = [_name_of(kind) for kind in bases[:-1]]
         computed = [name for kind in bases for name, member in vars(kind).items() if isdatadescriptor(member)]
         is_group = isinstance(error, GROUP)
         names = ["message"] if is_group else computed
         fields = self._attributes(error, [*names, *vars(error)], depth)
         if error.__cause__ is not None:
-            fields["__cause__"] = self._value(error.__cause__, depth - 1)
+            fields["__cause__"] = self.value(error.__cause__, depth - 1)
+        for name in RPC_METHODS if "grpc:RpcError" in classes else ():
+            with suppress(Exception):  # only the error of a call has them
+                fields[name] = {"kind": "method", "value": self.value(getattr(error, name)(), 1)}
         return {
             "kind": "error",
-            "classes": [_name_of(kind) for kind in bases[:-1]],
+            "classes": classes,
             "text": _text_of(error) or "",
             "fields": fields,
             "causes": [self.error(each, depth) for each in error.exceptions[:MAX_ITEMS]] if is_group else [],
@@ -93,43 +119,132 @@ class _Snapshot:
         fields = {}
         for name in islice((name for name in dict.fromkeys(names) if not name.startswith("_")), MAX_ITEMS):
             with suppress(Exception):  # a property may raise anything
-                fields[name] = self._value(getattr(owner, name), depth - 1)
+                fields[name] = self._attribute(owner, name, depth - 1)
         return fields
 
-    def _value(self, value: Any, depth: int) -> Any:
+    def _attribute(self, owner: object, name: str, depth: int) -> Any:
+        value = getattr(owner, name)
+        if name == "args" and isinstance(owner, BaseException) and depth > 0:
+            return {
+                "kind": "tuple",
+                "value": [self._argument(owner, each, depth) for each in value[:MAX_ITEMS]],
+            }
+        if name == "headers" and type(value) is not dict and hasattr(value, "items"):
+            headers = {key.lower(): each for key, each in islice(value.items(), MAX_ITEMS)}
+            return self._dictionary(headers, 1) | {"ignores_case": True}
+        return self.value(value, depth)
+
+    def _argument(self, error: BaseException, value: object, depth: int) -> Any:
+        """One that is an attribute too is stored only there, where its name shows whether it is a secret."""
+        is_compound = isinstance(value, Mapping) or (
+            isinstance(value, str) and _stored_json(value) is not None
+        )
+        for name, attribute in vars(error).items():
+            if is_compound and attribute is value and not name.startswith("_"):
+                return {"kind": "attribute", "name": name}
+        return self.value(value, depth)
+
+    def value(self, value: Any, depth: int) -> Any:
         kind = type(value)
         if value is None or kind is bool or (kind is int and value.bit_length() < 64):
             return value
         if isinstance(value, Enum):
-            return {"kind": "enum", "class": _name_of(kind), "value": self._value(value.value, 1)}
+            return {"kind": "enum", "class": _name_of(kind), "value": self.value(value.value, 1)}
         if isinstance(value, str):
-            return value[:MAX_TEXT_LENGTH]
+            return _stored_json(value) or value[:MAX_TEXT_LENGTH]
         if kind is bytes:
-            return {"kind": "bytes", "value": value[:MAX_TEXT_LENGTH].hex()}
+            return _stored_bytes(value)
         if kind in _PARSERS:
             return {"kind": kind.__name__, "value": str(value)}
         self._objects += 1
-        return (
-            None
-            if depth <= 0 or self._objects > MAX_OBJECTS or callable(value)
-            else self._object(value, depth)
-        )
+        is_beyond_limits = depth <= 0 or self._objects > MAX_OBJECTS or len(self._path) >= MAX_DATA_DEPTH
+        if is_beyond_limits or id(value) in self._path or callable(value):
+            return None
+        self._path.append(id(value))
+        try:
+            return self._object(value, depth)
+        finally:
+            self._path.pop()
 
     def _object(self, value: Any, depth: int) -> Any:
         if isinstance(value, BaseException):
             return self.error(value, depth)
+        # Stripe's records were dictionaries, and now have one.
+        items = value if isinstance(value, dict) else getattr(value, "__dict__", {}).get("_data")
+        if isinstance(items, dict) and hasattr(type(value), "__getattr__"):
+            return self._dictionary(items, depth) | {"has_attributes": True}
         if isinstance(value, dict):
-            items = list(islice(value.items(), MAX_ITEMS))
-            fields = {key: self._value(each, depth - 1) for key, each in items if isinstance(key, str)}
-            others = [item for item in items if not isinstance(item[0], str)]
-            pairs = [[self._value(part, depth - 1) for part in item] for item in others]
-            return {"kind": "dict", "fields": fields, "value": pairs}
+            return self._dictionary(value, depth)
         if type(value) in _COLLECTIONS.values():
-            values = [self._value(each, depth - 1) for each in islice(value, MAX_ITEMS)]
+            values = [self.value(each, depth) for each in islice(value, MAX_ITEMS)]
             return {"kind": type(value).__name__, "value": values}
         names = [name for place in ("__dict__", "__slots__", "_fields") for name in getattr(value, place, ())]
-        # Only its scalars: a response refers to its connection, and that to all settings of the client.
+        if "status_code" in names and callable(getattr(type(value), "json", None)):
+            return self._response(value)
+        # Only its scalars: it may refer to a connection, and that to all settings of the client.
         return {"kind": "object", "fields": self._attributes(value, [*STATUS, *names], 1)}
+
+    def _dictionary(self, value: dict[Any, Any], depth: int) -> dict[str, Any]:
+        items = list(islice(value.items(), MAX_ITEMS))
+        fields = {key: self.value(each, depth) for key, each in items if isinstance(key, str)}
+        others = [item for item in items if not isinstance(item[0], str)]
+        pairs = [[self.value(part, depth) for part in item] for item in others]
+        return {"kind": "dict", "fields": fields, "value": pairs}
+
+    def _response(self, response: Any) -> dict[str, Any]:
+        fields = self._attributes(response, [*STATUS, *RESPONSE, *vars(response)], 1)
+        with suppress(Exception):  # it has none without a request
+            fields["url"] = str(response.url)[:MAX_TEXT_LENGTH]
+        # The public `content` of requests would read a body that is still on its way.
+        if isinstance(content := vars(response).get("_content"), bytes):
+            fields["content"] = _stored_bytes(content)
+        return {"kind": "object", "is_response": True, "fields": fields}
+
+
+def _stored_bytes(data: bytes) -> dict[str, Any]:
+    with suppress(UnicodeDecodeError):
+        if stored := _stored_json(data[: MAX_JSON_LENGTH + 1].decode()):
+            return stored | {"is_bytes": True}
+    return {"kind": "bytes", "value": data[:MAX_TEXT_LENGTH].hex()}
+
+
+def _stored_json(text: str) -> dict[str, Any] | None:
+    """Text that is a JSON object or array is stored by its parts, so that secrets and large parts can be left out."""
+    if len(text) > MAX_JSON_LENGTH or not text.lstrip().startswith(("{", "[")):
+        return None
+    try:
+        document = json.loads(text)
+        layouts = (layout for layout in _LAYOUTS if json.dumps(document, **layout) == text.rstrip())
+        layout = next(layouts, {})
+        return {
+            "kind": "json",
+            "value": _with_fields(document),
+            "layout": layout,
+            "end": text[len(text.rstrip()) :],
+        }
+    except (ValueError, RecursionError):
+        return None
+
+
+def _with_fields(document: Any, depth: int = MAX_DATA_DEPTH) -> Any:
+    """Parsed JSON in the stored form. Unlike a snapshot, it has all items: the text is bounded."""
+    if isinstance(document, (dict, list)) and depth == 0:
+        return None
+    if isinstance(document, dict):
+        fields = {key: _with_fields(each, depth - 1) for key, each in document.items()}
+        # The core sorts the keys. This is where each of them was.
+        places = {key: place for place, key in enumerate(document)}
+        return {"kind": "dict", "fields": fields, "order": [places[key] for key in sorted(document)]}
+    if isinstance(document, list):
+        return {"kind": "list", "value": [_with_fields(each, depth - 1) for each in document]}
+    return _Snapshot().value(document, 0)
+
+
+@dataclass
+class _Attribute:
+    """Stands for an argument of an error until its attributes are restored."""
+
+    name: str
 
 
 class _Copier:
@@ -142,7 +257,10 @@ class _Copier:
         members = [self.error(each) for each in stored["causes"]]
         if members:
             fields["args"] = fields.pop("message", ""), members
-        fields.setdefault("args", (text,))
+        arguments = fields.get("args", (text,))
+        fields["args"] = tuple(
+            fields.get(each.name) if isinstance(each, _Attribute) else each for each in arguments
+        )
         for name in stored["classes"]:
             with suppress(Exception):  # then its base is the nearest
                 kind = self._loaded(name, Exception, asyncio.CancelledError)
@@ -164,9 +282,23 @@ class _Copier:
                 return self.error(stored)
             case "dict":
                 pairs = stored.get("value", ())
-                return self._fields(stored) | {self._value(key): self._value(each) for key, each in pairs}
+                items = self._fields(stored) | {self._value(key): self._value(each) for key, each in pairs}
+                if len(order := stored.get("order", ())) == len(items):
+                    items = {key: items[key] for _, key in sorted(zip(order, sorted(items), strict=True))}
+                if stored.get("ignores_case"):
+                    return Headers(items)
+                return Record(items) if stored.get("has_attributes") else items
             case "object":
-                return SimpleNamespace(**self._fields(stored))
+                fields = self._fields(stored)
+                return Response(fields) if stored.get("is_response") else SimpleNamespace(**fields)
+            case "json":
+                text = json.dumps(self._value(stored["value"]), **stored["layout"]) + stored["end"]
+                return text.encode() if stored.get("is_bytes") else text
+            case "attribute":
+                return _Attribute(stored["name"])
+            case "method":
+                answer = self._value(stored["value"])
+                return lambda: answer
             case "enum":
                 value = self._value(stored["value"])
                 with suppress(LookupError, ValueError):
