@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { EventEmitter, once } from "node:events";
 import { test } from "node:test";
 import { bytes, json, open, TaskKind, text, typedJson } from "@ponos/ponos";
+import { restoreError, storeError } from "../dist/stored_error.js";
 
 const LIMIT = { timeout: 120_000 };
 const QUICK = { retries: 2, retryAfterMs: 1 };
@@ -178,6 +179,27 @@ test(
     );
   },
 );
+
+test("the body of a response is replayed at any depth, beside a large request", LIMIT, async (context) => {
+  const request = Array.from({ length: 50 }, () => Array.from({ length: 50 }, () => ({})));
+  const data = { error: { payment: { source: { checks: [{ cvc: "fail" }] } } } };
+  class Reply {
+    data = data;
+    agent = { options: { tls: { key: "hunter2" } } };
+    itself = this;
+  }
+  const copy = await replayed(context, Object.assign(new Error("402"), { request, response: new Reply() }));
+  assert.deepEqual(copy.response.data, data);
+  assert.doesNotMatch(JSON.stringify(copy), /hunter2/);
+});
+
+test("the headers of a copy are found in any case", () => {
+  for (const headers of [new Headers({ "Retry-After": "3" }), new Map([["Retry-After", "3"]])]) {
+    const copy = restoreError(storeError(Object.assign(new Error("429"), { response: { headers } })));
+    assert.equal(copy.response.headers.get("RETRY-AFTER"), "3");
+    assert.equal(copy.response.headers.get("absent"), headers.get("absent"));
+  }
+});
 
 test("a thrown value that is no error is replayed", LIMIT, async (context) => {
   for (const thrown of ["no", 0, null, undefined, 7n, { code: 5, at: new Date(7), list: [1] }])

@@ -1,15 +1,25 @@
 // What a function of `once` has thrown, as JSON, and its copy in a later run. `error_detail` of bindings-core prunes that JSON.
 
 import { isDate, isNativeError } from "node:util/types";
+import { isPlain } from "./changes.js";
 import { classesOf, instanceOf } from "./error_classes.js";
 
-/** How many objects deep fields are kept, how many of one object or list, and how many objects in all. */
-const MAX_DEPTH = 4;
-const MAX_ITEMS = 64;
-const MAX_OBJECTS = 256;
+/** How many objects deep fields are kept, how many of one object or list, and how many objects below one field of the error. */
+const MAX_DEPTH = 16;
+const MAX_ITEMS = 128;
+const MAX_OBJECTS = 512;
 const MAX_TEXT_LENGTH = 8_192;
 
+/** The depth for what is within an object of a class. That may be a connection, which leads to all settings of its client. */
+const MAX_INSTANCE_DEPTH = 4;
+
+/** The fields in which such an object has the body of a response. */
+const BODIES = ["body", "data"];
+
 type Fields = Record<string, Stored>;
+
+/** Whose headers an object has: those of `fetch`, or of a library such as axios. */
+type Lookup = "fetch" | "library";
 
 type Stored =
   | null
@@ -19,7 +29,7 @@ type Stored =
   | Stored[]
   | { kind: "undefined" }
   | { kind: "bigint" | "number" | "date"; digits: string }
-  | { kind: "object"; classes: string[]; fields: Fields }
+  | { kind: "object"; classes: string[]; fields: Fields; lookup?: Lookup }
   | StoredError;
 
 interface StoredError {
@@ -54,32 +64,48 @@ const cut = (text: unknown): string => String(text).slice(0, MAX_TEXT_LENGTH).to
 
 class Snapshot {
   #objects = 0;
+  /** The objects around the current one. */
+  readonly #path = new Set<object>();
 
-  of(value: unknown, depth: number): Stored {
+  /** `maxDepth` is counted from the thrown value. */
+  of(value: unknown, maxDepth: number): Stored {
     if (value === null || typeof value === "boolean") return value;
     if (typeof value === "string") return cut(value);
     if (typeof value === "number")
       return Number.isFinite(value) ? value : { kind: "number", digits: `${value}` };
     if (typeof value === "bigint") return { kind: "bigint", digits: `${value}` };
     if (isDate(value)) return { kind: "date", digits: `${value.getTime()}` };
-    if (typeof value !== "object" || depth === 0 || !isData(value)) return { kind: "undefined" };
-    if (++this.#objects > MAX_OBJECTS) return { kind: "undefined" };
-    if (Array.isArray(value)) return this.#list(value, depth - 1);
-    if (isNativeError(value) || value instanceof Error) return this.#error(value, depth - 1);
+    if (typeof value !== "object" || !isData(value)) return { kind: "undefined" };
+    if (this.#path.size >= maxDepth || this.#path.has(value)) return { kind: "undefined" };
+    this.#objects += 1;
+    if (this.#objects > MAX_OBJECTS) return { kind: "undefined" };
+    this.#path.add(value);
+    try {
+      return this.#object(value, maxDepth);
+    } finally {
+      this.#path.delete(value);
+    }
+  }
+
+  #object(value: object, maxDepth: number): Stored {
+    if (Array.isArray(value)) return this.#list(value, maxDepth);
+    if (isNativeError(value) || value instanceof Error) return this.#error(value, maxDepth);
+    const isThrown = this.#path.size === 1;
     // A nested object gets no class: its methods would need what is left out.
-    const classes = depth === MAX_DEPTH ? classesOf(value) : [];
-    return { kind: "object", classes, fields: this.#fields(value, namesOf(value), depth - 1) };
+    const classes = isThrown ? classesOf(value) : [];
+    const within = isThrown || isPlain(value) ? maxDepth : MAX_INSTANCE_DEPTH;
+    return { kind: "object", classes, fields: this.#fields(value, namesOf(value), within) };
   }
 
-  #list(items: unknown[], depth: number): Stored[] {
-    return items.slice(0, MAX_ITEMS).map((item) => this.of(item, depth));
+  #list(items: unknown[], maxDepth: number): Stored[] {
+    return items.slice(0, MAX_ITEMS).map((item) => this.of(item, maxDepth));
   }
 
-  #error(error: Error, depth: number): StoredError {
-    const causes = error instanceof AggregateError ? this.#list(error.errors, depth) : undefined;
+  #error(error: Error, maxDepth: number): StoredError {
+    const causes = error instanceof AggregateError ? this.#list(error.errors, maxDepth) : undefined;
     const apart = ["name", "message", "stack", causes && "errors"];
     const names = namesOf(error).filter((name) => !apart.includes(name));
-    const fields = this.#fields(error, names, depth);
+    const fields = this.#fields(error, names, maxDepth);
     return {
       kind: "error",
       classes: classesOf(error),
@@ -90,18 +116,33 @@ class Snapshot {
     };
   }
 
-  #fields(object: object, names: string[], depth: number): Fields {
+  #fields(object: object, names: string[], maxDepth: number): Fields {
     const fields: Fields = {};
     for (const name of names.slice(0, MAX_ITEMS)) {
+      // The request of an error must not use up what its response needs.
+      if (this.#path.size === 1) this.#objects = 0;
       try {
         const value = Reflect.get(object, name);
-        if (typeof value !== "function") fields[cut(name)] = this.of(value, depth);
+        if (typeof value !== "function") fields[cut(name)] = this.#field(name, value, maxDepth);
       } catch {
         // A getter has thrown.
       }
     }
     return fields;
   }
+
+  #field(name: string, value: unknown, maxDepth: number): Stored {
+    if (name === "headers" && isHeaders(value)) {
+      const headers = Object.fromEntries(Array.from(value, ([key, each]) => [key.toLowerCase(), each]));
+      const fields = this.#fields(headers, Object.keys(headers), maxDepth);
+      return { kind: "object", classes: [], fields, lookup: value instanceof Headers ? "fetch" : "library" };
+    }
+    return this.of(value, BODIES.includes(name) ? MAX_DEPTH : maxDepth);
+  }
+}
+
+function isHeaders(value: unknown): value is Iterable<[string, unknown]> {
+  return typeof value === "object" && value !== null && Symbol.iterator in value && "get" in value;
 }
 
 /** Buffers, maps and promises are more than their fields. */
@@ -132,10 +173,21 @@ function restore(stored: Stored): unknown {
     case "date":
       return new Date(Number(stored.digits));
     case "object":
+      if (stored.lookup !== undefined) return headersOf(stored.fields, stored.lookup);
       return fill(instanceOf(stored.classes, {}), stored.fields);
     case "error":
       return errorOf(stored);
   }
+}
+
+function headersOf(fields: Fields, lookup: Lookup): object {
+  const headers = fill({}, fields);
+  if (lookup === "fetch") return new Headers(Object.entries(headers));
+  const has = (name: string): boolean => Object.hasOwn(fields, name.toLowerCase());
+  const get = (name: string): unknown => (has(name) ? Reflect.get(headers, name.toLowerCase()) : undefined);
+  define(headers, "has", has, false);
+  define(headers, "get", get, false);
+  return headers;
 }
 
 function errorOf({ classes, name, text, fields, causes }: StoredError): object {
