@@ -5,6 +5,10 @@ package ponos
 import (
 	"encoding/json"
 	"reflect"
+	"slices"
+	"strings"
+	"sync"
+	"time"
 )
 
 // maxFieldDepth is how many structs deep the fields of an error are stored.
@@ -13,63 +17,162 @@ const maxFieldDepth = 3
 // wholeValue names the only field of an error that is no struct.
 const wholeValue = "value"
 
-type nestedFields struct {
-	// Fields are those of a struct within an error.
-	Fields map[string]json.RawMessage `json:"fields"`
+// harmlessEndings are those of private strings that are stored though the text of the error lacks them.
+var harmlessEndings = []string{"code", "kind", "type", "reason", "status", "state", "category", "op", "msg", "message"}
+
+// diagnosticWords are in the names of private fields that no copy has and no branch needs, such as a stack trace.
+var diagnosticWords = []string{"stack", "frame", "caller", "trace", "rusage"}
+
+// storedFields are those of an error, or of a struct within it.
+type storedFields struct {
+	// Fields are the exported ones, and private scalars.
+	Fields map[string]json.RawMessage `json:"fields,omitempty"`
+	// Private names the private fields that were not zero, whether they are stored or not.
+	Private []string `json:"private,omitempty"`
 }
 
-// fieldsOf encodes the exported fields one by one, so that one which JSON refuses does not cost the others.
-func fieldsOf(value reflect.Value, depth int) map[string]json.RawMessage {
+// fieldEncoder encodes fields one by one, so that one which JSON refuses does not cost the others.
+type fieldEncoder struct {
+	// text is that of the error. What it quotes is stored anyway.
+	text string
+	// isHidden is true within a private field, whose exported parts are private too.
+	isHidden bool
+}
+
+func fieldsOfError(err error, text string) storedFields {
+	value := reflect.Indirect(reflect.ValueOf(err))
+	if !value.IsValid() {
+		return storedFields{}
+	}
+	// Only the fields of a value with an address can all be read.
+	clone := reflect.New(value.Type()).Elem()
+	clone.Set(value)
+	// No other package can ask for these, and their fields repeat the text.
+	isWrapper := slices.Contains([]string{"errors", "fmt"}, value.Type().PkgPath())
+	return fieldEncoder{text: text}.encode(clone, maxFieldDepth, !isWrapper)
+}
+
+func (e fieldEncoder) encode(value reflect.Value, depth int, withPrivate bool) (stored storedFields) {
 	value = reflect.Indirect(value)
 	if !value.IsValid() || depth == 0 {
-		return nil
+		return stored
 	}
-	fields := make(map[string]json.RawMessage)
+	stored.Fields = make(map[string]json.RawMessage)
 	add := func(name string, field any) {
 		if encoded, err := json.Marshal(field); err == nil {
-			fields[name] = encoded
+			stored.Fields[name] = encoded
 		}
 	}
 	if value.Kind() != reflect.Struct {
 		add(wholeValue, value.Interface())
-		return fields
+		return stored
 	}
 	for at := range value.NumField() {
-		field, about := value.Field(at), value.Type().Field(at)
+		field, about := unlocked(value.Field(at)), value.Type().Field(at)
+		isPrivate := e.isHidden || !isReachable(about)
+		if field.IsZero() || isPrivate && (!withPrivate || isDiagnostic(about)) {
+			continue
+		}
+		if isPrivate {
+			stored.Private = append(stored.Private, about.Name)
+		}
 		switch {
-		case !isReachable(about) || field.IsZero():
+		case isPrivate && !e.mayStore(about.Name, field):
 		case hasOwnFields(about):
-			add(about.Name, nestedFields{fieldsOf(field, depth-1)})
+			// A part of the private state of a connection or a file would be worse than none.
+			isPartOfError := withPrivate && about.Anonymous && !isLock(about.Type)
+			add(about.Name, fieldEncoder{e.text, isPrivate}.encode(field, depth-1, isPartOfError || hasOnlyScalars(about.Type)))
 		case field.Kind() != reflect.Interface || about.Type.NumMethod() == 0:
 			add(about.Name, field.Interface())
 		}
 	}
-	return fields
+	return stored
 }
 
-// restoreFields undoes fieldsOf. A field of the type error gets the cause, and one whose type has changed stays zero.
-func restoreFields(place reflect.Value, fields map[string]json.RawMessage, cause error) {
+// mayStore judges a private field. Its author has not meant it to be shown, so a string may be a secret under any name.
+func (e fieldEncoder) mayStore(name string, field reflect.Value) bool {
+	if field.Kind() == reflect.String {
+		isEnding := func(ending string) bool { return strings.HasSuffix(strings.ToLower(name), ending) }
+		return strings.Contains(e.text, field.String()) || slices.ContainsFunc(harmlessEndings, isEnding)
+	}
+	return isScalar(field.Type()) || field.Kind() == reflect.Struct && hasOnlyScalars(field.Type())
+}
+
+// fieldRestorer undoes fieldEncoder. A field whose type has changed stays zero.
+type fieldRestorer struct {
+	// cause is for the fields of the type error.
+	cause  error
+	status *storedStatus
+	// lost names the private fields that stay zero, though they were not.
+	lost []string
+}
+
+func (r *fieldRestorer) restore(place reflect.Value, stored storedFields) {
 	if place.Kind() == reflect.Pointer {
 		place.Set(reflect.New(place.Type().Elem()))
 		place = place.Elem()
 	}
 	if place.Kind() != reflect.Struct {
-		json.Unmarshal(fields[wholeValue], place.Addr().Interface())
+		json.Unmarshal(stored.Fields[wholeValue], place.Addr().Interface())
 		return
 	}
 	for at := range place.NumField() {
-		field, about := place.Field(at), place.Type().Field(at)
-		var nested nestedFields
-		switch {
-		case !isReachable(about):
-		case about.Type == reflect.TypeFor[error]():
-			field.Set(reflect.ValueOf(&cause).Elem())
-		case !hasOwnFields(about):
-			json.Unmarshal(fields[about.Name], field.Addr().Interface())
-		case json.Unmarshal(fields[about.Name], &nested) == nil:
-			restoreFields(field, nested.Fields, cause)
+		field, about := unlocked(place.Field(at)), place.Type().Field(at)
+		isPrivate := slices.Contains(stored.Private, about.Name)
+		if isPrivate || isReachable(about) {
+			r.restoreField(field, about, stored.Fields[about.Name])
+		}
+		if isPrivate && field.IsZero() {
+			r.lost = append(r.lost, about.Name)
 		}
 	}
+}
+
+func (r *fieldRestorer) restoreField(field reflect.Value, about reflect.StructField, encoded json.RawMessage) {
+	var nested storedFields
+	switch {
+	case about.Type == reflect.TypeFor[error]():
+		field.Set(reflect.ValueOf(&r.cause).Elem())
+	case r.status != nil && isStatusType(about.Type):
+		field.Set(r.status.restore(about.Type))
+	case !hasOwnFields(about):
+		json.Unmarshal(encoded, field.Addr().Interface())
+	case json.Unmarshal(encoded, &nested) == nil:
+		r.restore(field, nested)
+	}
+}
+
+// unlocked is a field that can be read and set even if it is private.
+func unlocked(field reflect.Value) reflect.Value {
+	return reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem()
+}
+
+func isScalar(of reflect.Type) bool {
+	isNumber := reflect.Int <= of.Kind() && of.Kind() <= reflect.Float64 && of.Kind() != reflect.Uintptr
+	return isNumber || of.Kind() == reflect.Bool || of.Kind() == reflect.String || of == reflect.TypeFor[time.Time]()
+}
+
+// hasOnlyScalars is whether a struct, or a pointer to one, is a plain value such as an amount of money.
+func hasOnlyScalars(of reflect.Type) bool {
+	if of.Kind() == reflect.Pointer {
+		of = of.Elem()
+	}
+	for at := range of.NumField() {
+		if !isScalar(of.Field(at).Type) {
+			return false
+		}
+	}
+	return !isLock(of)
+}
+
+func isLock(of reflect.Type) bool {
+	locker := reflect.TypeFor[sync.Locker]()
+	return of.Implements(locker) || reflect.PointerTo(of).Implements(locker)
+}
+
+func isDiagnostic(field reflect.StructField) bool {
+	isInName := func(word string) bool { return strings.Contains(strings.ToLower(field.Name), word) }
+	return !isScalar(field.Type) && slices.ContainsFunc(diagnosticWords, isInName)
 }
 
 // isReachable is also true of an embedded struct, whose exported fields are promoted.
@@ -83,6 +186,7 @@ func hasOwnFields(field reflect.StructField) bool {
 	if kind.Kind() == reflect.Pointer {
 		kind = kind.Elem()
 	}
-	hasForm := field.IsExported() && reflect.PointerTo(kind).Implements(reflect.TypeFor[json.Marshaler]())
+	isPromoted := field.Anonymous && !field.IsExported()
+	hasForm := !isPromoted && reflect.PointerTo(kind).Implements(reflect.TypeFor[json.Marshaler]())
 	return kind.Kind() == reflect.Struct && !hasForm
 }

@@ -8,9 +8,11 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"log/slog"
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // maxStoredErrors is how many errors of one chain are stored.
@@ -22,6 +24,12 @@ var knownSentinels = []error{
 	fs.ErrExist, fs.ErrNotExist, fs.ErrPermission,
 }
 
+// incompleteErrors has the names of the types that were warned of.
+var incompleteErrors sync.Map
+
+// matcher is an error with a rule of its own for [errors.Is].
+type matcher interface{ Is(error) bool }
+
 // storedError stands for the error of a function in an earlier run. Go cannot find a type by its name, so this compares names
 // with those that [errors.Is] and [errors.As] ask for. error_detail of bindings-core prunes its JSON.
 type storedError struct {
@@ -29,8 +37,11 @@ type storedError struct {
 	Type string `json:"type"`
 	// Text is what its Error has returned.
 	Text string `json:"text"`
-	// Fields are its exported ones.
-	Fields map[string]json.RawMessage `json:"fields,omitempty"`
+	// Place tells sentinels with one text apart. It is nil unless the error was a pointer.
+	Place *errorPlace `json:"place,omitempty"`
+	storedFields
+	// Status is nil unless it had one of gRPC.
+	Status *storedStatus `json:"grpc,omitempty"`
 	// Causes are the errors that it has wrapped.
 	Causes []*storedError `json:"causes,omitempty"`
 	// Sentinels are the known errors that its Is has matched.
@@ -72,7 +83,8 @@ func snapshotError(err error, left *int) *storedError {
 	}
 	*left--
 	stored := namedError(err)
-	stored.Fields = fieldsOf(reflect.ValueOf(err), maxFieldDepth)
+	stored.storedFields = fieldsOfError(err, stored.Text)
+	stored.Status = statusOfError(err)
 	stored.Sentinels = sentinelsOf(err)
 	if timed, hasMethod := err.(interface{ Timeout() bool }); hasMethod {
 		isTimeout := timed.Timeout()
@@ -90,16 +102,17 @@ func snapshotError(err error, left *int) *storedError {
 }
 
 func namedError(err error) *storedError {
-	return &storedError{Type: qualifiedName(reflect.TypeOf(err)), Text: strings.ToValidUTF8(err.Error(), "\uFFFD")}
+	text := strings.ToValidUTF8(err.Error(), "\uFFFD")
+	return &storedError{Type: qualifiedName(reflect.TypeOf(err)), Text: text, Place: placeOf(err)}
 }
 
 func sentinelsOf(err error) (found []*storedError) {
 	if own, isOwn := err.(*Error); isOwn {
 		return append(found, namedError(own.Kind))
 	}
-	matcher, hasMethod := err.(interface{ Is(error) bool })
+	rule, hasMethod := err.(matcher)
 	for _, sentinel := range knownSentinels {
-		if hasMethod && matcher.Is(sentinel) {
+		if hasMethod && rule.Is(sentinel) {
 			found = append(found, namedError(sentinel))
 		}
 	}
@@ -125,10 +138,10 @@ func (e *storedError) Unwrap() (causes []error) {
 }
 
 func (e *storedError) equals(other error) bool {
-	return e.Type == qualifiedName(reflect.TypeOf(other)) && e.Text == other.Error()
+	return e.Type == qualifiedName(reflect.TypeOf(other)) && e.Text == other.Error() && !e.Place.excludes(other)
 }
 
-// Is compares types and texts.
+// Is compares types and texts, and the places of sentinels.
 func (e *storedError) Is(target error) bool {
 	defer func() { recover() }() // of a method that needs a field which is not stored
 	if e.equals(target) || slices.ContainsFunc(e.Sentinels, func(each *storedError) bool { return each.equals(target) }) {
@@ -136,30 +149,45 @@ func (e *storedError) Is(target error) bool {
 	}
 	// A type may have its own rule for two of its values, such as an equal code.
 	twin := reflect.New(reflect.TypeOf(target))
-	if !e.As(twin.Interface()) {
+	if _, hasMethod := target.(matcher); !hasMethod || !e.As(twin.Interface()) {
 		return false
 	}
-	matcher, hasMethod := twin.Elem().Interface().(interface{ Is(error) bool })
-	return hasMethod && matcher.Is(target)
+	return twin.Elem().Interface().(matcher).Is(target)
 }
 
-// As fills a target of the original type.
+// As fills a target of the original type, a net.Error, or one that asks for the status of gRPC.
 func (e *storedError) As(target any) bool {
 	place := reflect.ValueOf(target).Elem()
 	if timed := reflect.ValueOf(storedNetError{e}); e.IsTimeout != nil && timed.Type().AssignableTo(place.Type()) {
 		place.Set(timed)
 		return true
 	}
+	if e.Status != nil && e.Status.fill(place) {
+		return true
+	}
 	if e.Type != qualifiedName(place.Type()) {
 		return false
 	}
-	var cause error
+	restorer := fieldRestorer{status: e.Status}
 	if len(e.Causes) > 0 {
-		cause = e.Causes[0]
+		restorer.cause = e.Causes[0]
 	}
 	place.SetZero()
-	restoreFields(place, e.Fields, cause)
+	restorer.restore(place, e.storedFields)
+	e.warnOfLost(restorer.lost)
 	return true
+}
+
+// warnOfLost leaves the target filled: a program may need only its exported fields.
+func (e *storedError) warnOfLost(fields []string) {
+	if len(fields) == 0 {
+		return
+	}
+	if _, isWarned := incompleteErrors.LoadOrStore(e.Type, true); !isWarned {
+		const text = "ponos: the copy of a step's error lacks private fields, so its methods may answer otherwise: " +
+			"read them inside the step, or export the fields"
+		slog.Default().Warn(text, "type", e.Type, "fields", fields)
+	}
 }
 
 // storedNetError is a net.Error.
