@@ -199,7 +199,7 @@ test("a result that loses private fields is stored with a warning", LIMIT, async
   const pay = new TaskKind("pay", { result: typedJson((plain) => new Money(plain.cents)) });
   await pool.work(pay.handler(() => new Money(5)));
   await (await pay.enqueue(pool, 0)).result();
-  assert.match(warnings.join("\n"), /the result of a handler does not arrive/);
+  assert.match(warnings.join("\n"), /a result, a signal or a message does not arrive/);
 });
 
 test("a result of another type than the pool has arrives as it is", LIMIT, async (context) => {

@@ -73,7 +73,9 @@ function forResults(codec: TextCodec<unknown>, decode: Decode): TextCodec<unknow
       // `restore` refuses it, or it has no JSON, which the next statement reports.
     }
     const text = writeExact(value, plainPart);
-    warnOnce("the result of a handler does not arrive as it was given: see the function of typedJson");
+    warnOnce(
+      "a result, a signal or a message does not arrive as it was given: see the function of typedJson",
+    );
     return text;
   };
   return { ...codec, encode, decode };

@@ -11,8 +11,10 @@ from typing import Any, get_args
 from .codec import Checked, json, raw, text
 from .errors import InvalidError
 from .failure import described
+from .values.changes import changes
 from .values.declared import Declared, warn_once
 from .values.hints import SCALARS, UNIONS, class_of, unwrapped
+from .values.marks import CHANGED
 from .values.plain import plain
 from .values.returned import returned
 
@@ -21,15 +23,36 @@ _CLASSES: dict[object, tuple[type, ...]] = {text: (str,), raw: (bytes, bytearray
 
 
 def encode_any(codec: Checked[Any], value: object) -> bytes:
-    """A value whose type the receiver declares: a signal, or the payload of a child."""
+    """A value whose type the receiver declares: a signal, a message, an answer, or the payload of a child."""
+    data, written = _encoded(codec, value)
+    if written is value or codec in _CLASSES or _is_unchanged(value, written):
+        return data
+    if codec.is_json:
+        return data + CHANGED
+    # The bytes of a codec of the program have no room for a mark, so its sender is told.
+    warn_once(
+        f"the codec {codec.name!r} refuses a {type(value).__name__}, which is sent in its plain form: "
+        "it arrives changed unless its receiver gives `type`"
+    )
+    return data
+
+
+def _encoded(codec: Checked[Any], value: object) -> tuple[bytes, object]:
+    """The bytes, and what they were made of: the value, or its plain form if the codec refuses it."""
     try:
         data = codec.encode(value)
     except (TypeError, InvalidError):
         if value is None:
-            return b""
-        data = (json if codec.is_json or codec in _CLASSES else codec).encode(plain(value))
+            return b"", None
+        value = plain(value)
+        data = (json if codec.is_json or codec in _CLASSES else codec).encode(value)
     # A codec of the program may return text, or something that the core would refuse.
-    return b"".join([data.encode() if isinstance(data, str) else data])
+    return b"".join([data.encode() if isinstance(data, str) else data]), value
+
+
+def _is_unchanged(value: object, written: object) -> bool:
+    """A tuple is a list in all JSON, which no call warns of."""
+    return all(change.given is tuple and not change.place for change in changes(value, written))
 
 
 class Form:
@@ -49,7 +72,7 @@ class Form:
     def _encode(self, value: object) -> bytes:
         if self._codec in _CLASSES and not isinstance(value, (*_CLASSES[self._codec], NoneType)):
             raise TypeError(f"a result of type {type(value).__name__} needs `type`, or a return annotation")
-        data = encode_any(self._codec, value)
+        data, _ = _encoded(self._codec, value)
         if self._codec.is_json and type(value) not in SCALARS:
             self._warn_of_change(value, self.decode(data))
         return data
@@ -100,7 +123,8 @@ class _Annotated(Form):
         self._declared = declared
 
     def _encode(self, value: object) -> bytes:
-        return encode_any(self._codec, None if value is None else self._declared.write_result(value))
+        data, _ = _encoded(self._codec, None if value is None else self._declared.write_result(value))
+        return data
 
     def decode(self, data: bytes) -> Any:
         return self._declared.read_result(super().decode(data))
@@ -110,7 +134,7 @@ class _Required(_Annotated):
     """That of a call with `type`."""
 
     def _encode(self, value: object) -> bytes:
-        return super()._encode(value) if self._codec.is_json else encode_any(self._codec, value)
+        return super()._encode(value) if self._codec.is_json else _encoded(self._codec, value)[0]
 
     def decode(self, data: bytes) -> Any:
         try:

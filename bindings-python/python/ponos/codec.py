@@ -16,6 +16,7 @@ from .errors import InvalidError
 from .values import models
 from .values.declared import Declared, warn_once
 from .values.hints import is_record
+from .values.marks import warn_if_changed
 from .values.restore import has_unknown_name
 from .values.tolerance import Rule, loose, similar, stored
 
@@ -194,7 +195,7 @@ class _TypedTasks(_Typed):
         try:
             return self.decode(data)
         except InvalidError:
-            return json.decode(data)
+            return _task_json.decode(data)
 
 
 _ANY_RESULT = Declared(Any, "the result of a handler")
@@ -238,13 +239,18 @@ def _read(data: bytes) -> Any:
     return _decoder.decode(data.decode())
 
 
+def _read_for_task(data: bytes) -> Any:
+    warn_if_changed(data)
+    return _read(data)
+
+
 raw: Codec[bytes] = _Raw("bytes", bytes, bytes, bytes)
 """The codec of values that are bytes and stay so. It is the default, and the same as `ponos.bytes`."""
 text: Codec[str] = Checked("text", str.encode, bytes.decode, str)
 """The codec of values that are `str`, stored as UTF-8."""
 json = _Json("json", _write, _read, object)
 """The codec of values that are stored as JSON. `ponos.json(Order)` is one for a dataclass, a pydantic model or a msgspec struct."""
-_task_json = Checked("json", _write_for_task, _read, object)
+_task_json = Checked("json", _write_for_task, _read_for_task, object)
 _task_json.is_json = True
 
 

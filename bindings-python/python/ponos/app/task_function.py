@@ -13,6 +13,7 @@ from .. import hosting
 from ..calls import Job
 from ..errors import InvalidError
 from ..options import TaskOptions
+from ..values.marks import restoring
 from .arguments import Arguments
 from .awaiting import is_async, on_event_loop, then
 from .enqueued import Enqueued
@@ -342,7 +343,9 @@ def handler_of(function: Callable[..., Any], arguments: Arguments) -> Callable[[
         if arguments.is_handler:
             return function(given)
         try:
-            args, named = arguments.call(job.payload)
+            with restoring():
+                payload = job.payload
+            args, named = arguments.call(payload)
         except (TypeError, InvalidError) as error:  # a worker of another release may be able to read it
             job.decline(f"its payload does not fit the function: {str(error)[:1_000]!a}")
             return None

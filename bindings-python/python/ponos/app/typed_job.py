@@ -7,6 +7,7 @@ from typing import Any
 
 from .. import hosting
 from ..codec import json
+from ..values.marks import restoring
 from .awaiting import on_event_loop
 
 
@@ -36,7 +37,9 @@ class TypedJob:
 
     @property
     def payload(self) -> Any:
-        return self._read("payload", self._job.payload)
+        with restoring():
+            plain = self._job.payload
+        return self._read("payload", plain)
 
     @property
     def message(self) -> Any:
