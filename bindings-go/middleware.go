@@ -50,7 +50,7 @@ func (c coded[T]) middleware() []Middleware[T] {
 	return nil
 }
 
-// handleThrough is a copy of handlers, with the middleware around each.
+// handleThrough is a copy of handlers, with the middleware and the label of its run around each.
 func (c coded[T]) handleThrough(handlers map[string]TaskHandler[T]) map[string]TaskHandler[T] {
 	wrapped := make(map[string]TaskHandler[T], len(handlers))
 	for kind, handler := range handlers {
@@ -59,7 +59,7 @@ func (c coded[T]) handleThrough(handlers map[string]TaskHandler[T]) map[string]T
 				handler = middleware.Handler(handler)
 			}
 		}
-		wrapped[kind] = handler
+		wrapped[kind] = withRunLabel(handler)
 	}
 	return wrapped
 }

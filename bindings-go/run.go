@@ -19,9 +19,10 @@ const maxCallErrors = 10_000
 // runState is what the binding knows of one call of a task's handler.
 type runState struct {
 	deadline time.Time // of the handler's context
+	label    string    // of its goroutines
 
 	sync.Mutex
-	timedWaits int // open waits with another deadline
+	timedWaits int // open waits with another deadline, and one more while a goroutine does other work
 	errors     []callError
 }
 
@@ -30,12 +31,16 @@ type callError struct {
 	err  error
 }
 
-// waitFor makes a call in which the task may be suspended. Go shows no branches of a handler, but a deadline is a timer
-// that a suspension would stop.
+// waitFor makes a call in which the task may be suspended. A deadline is a timer that a suspension would stop, and
+// other goroutines may have such timers too.
 func waitFor[T any](ctx context.Context, job *handle, op string, read func(*answer) T, name string, args ...any) (T, error) {
 	if job.hasOwnDeadline(ctx) {
 		job.countTimedWaits(1)
 		defer job.countTimedWaits(-1)
+	}
+	if job != nil {
+		waitingRuns.countWaits(job, 1)
+		defer waitingRuns.countWaits(job, -1)
 	}
 	result, err := do(ctx, job, op, read, append([]any{name}, args...)...)
 	job.noteError(name, err)
