@@ -1640,6 +1640,17 @@ func (p *Pool[T]) EnqueueAndNotify(ctx context.Context, kind string, payload T, 
 	return addThrough(ctx, p.middleware(), EnqueueRequest[T]{kind, []T{payload}, options}, add)
 }
 
+// CheckReplays replays each unfinished workflow that has run before, and returns those that diverge; their Error says
+// how. Open the client with "memory://?replay=check", import an export of real tasks, and start a worker with the new
+// code. No step runs there. Tasks of kinds without a worker are left out.
+//
+// Errors: [ErrInvalid] on any other URL, and without a worker; [ErrTimeout] if a task does not start, as under a pause;
+// [ErrClosed].
+// Cost: one run of each task, and three seconds more if it diverges.
+func (p *Pool[T]) CheckReplays(ctx context.Context) ([]TaskInfo, error) {
+	return do(ctx, p.handle, "pool.check_replays", all(readTaskInfo))
+}
+
 // ID returns its id, the same in all programs.
 func (t *Task[T]) ID() string {
 	return local(t.handle, "task.id", (*answer).text)
@@ -1807,6 +1818,19 @@ func (t *Task[T]) Notify(ctx context.Context, name string, value T) error {
 		return err
 	}
 	return tell(ctx, t.handle, "task.notify", name, encoded)
+}
+
+// NotifyOnce sends a message as Notify does, but the handler skips it if it has got one with this DedupID from that
+// mailbox. When the task begins again, it remembers the last 1,000 ids.
+//
+// Errors: [ErrInvalid] for an empty id; as Notify.
+// Cost: one round trip.
+func (t *Task[T]) NotifyOnce(ctx context.Context, name string, value T, dedupId string) error {
+	encoded, err := t.of("task.notify_once").Encode(value)
+	if err != nil {
+		return err
+	}
+	return tell(ctx, t.handle, "task.notify_once", name, encoded, dedupId)
 }
 
 // Ask sends a request to the mailbox of this name, and waits for the answer, at most for the time Within.
@@ -3286,7 +3310,8 @@ func (j *Job[T]) TokenOf(name string) string {
 }
 
 // Again begins the task again when the handler has returned, with this payload and without checkpoints. It keeps its
-// id, its key, its options, and the signals that it has not taken.
+// id, its key, its options, and the signals that it has not taken. In a Workflow it ends the run at once, as a
+// suspension does.
 func (j *Job[T]) Again(payload T) error {
 	encoded, err := j.of("job.again").Encode(payload)
 	if err != nil {
@@ -3308,6 +3333,31 @@ func (j *Job[T]) NextMessage(ctx context.Context, name string, options SignalOpt
 	}
 	value, err := j.of("job.next_message").Decode(reply)
 	return value, true, err
+}
+
+// IsNew returns whether this task takes the new way at a change of the code. That is false if an earlier run has
+// already gone past this place without asking. The answer is stored, so it is the same in all later runs.
+//
+// Errors: [ErrInvalid] if another call has this name; as Sleep.
+// Cost: one round trip; none if it is stored.
+func (j *Job[T]) IsNew(ctx context.Context, name string) (bool, error) {
+	return do(ctx, j.handle, "job.is_new", (*answer).flag, name)
+}
+
+// Now returns the time at which the first run got here, by the engine's clock.
+//
+// Errors: as Sleep.
+// Cost: one round trip; none if it is stored.
+func (j *Job[T]) Now(ctx context.Context, name string) (time.Time, error) {
+	return do(ctx, j.handle, "job.now", (*answer).time, name)
+}
+
+// Uuid returns a UUID that is the same in all runs. It follows from TokenOf, so it is no secret.
+//
+// Errors: as Sleep.
+// Cost: one round trip; none if it is stored.
+func (j *Job[T]) Uuid(ctx context.Context, name string) (string, error) {
+	return do(ctx, j.handle, "job.uuid", (*answer).text, name)
 }
 
 // DeadLetter returns the dead letter for which OnDead has added this task, as it was at its death.
@@ -3333,6 +3383,15 @@ func (j *Job[T]) AnswerTo(name string, answer T) error {
 // Otherwise it is empty.
 func (j *Job[T]) CancelCause() string {
 	return local(j.handle, "job.cancel_cause", (*answer).text)
+}
+
+// Rename says that the step, sleep or child Name was called Earlier before. A task that has a checkpoint with the
+// earlier name goes on with that, and TokenOf stays the same. Call it before both, and keep it while tasks with the
+// earlier name are unfinished.
+//
+// Errors: [ErrInvalid] if this run has used Name already.
+func (j *Job[T]) Rename(earlier string, name string) error {
+	return tell(context.Background(), j.handle, "job.rename", earlier, name)
 }
 
 // Messages yields the messages to a resident, until it has to end here: see [Job.Receive].

@@ -480,6 +480,9 @@ type ResumeOptions struct {
 	Keep []string
 	// ForgetErrors: it and its children forget all stored errors, also those after which other steps have run.
 	ForgetErrors bool
+	// AcceptDivergence: a diverged task goes on with the code that it has now. Steps that it has no checkpoint for run,
+	// even if they ran under another name.
+	AcceptDivergence bool
 }
 
 func (o ResumeOptions) record() *record {
@@ -489,6 +492,7 @@ func (o ResumeOptions) record() *record {
 	given.add("forget_all", unless(o.ForgetAll, false))
 	given.add("keep", listed(o.Keep))
 	given.add("forget_errors", unless(o.ForgetErrors, false))
+	given.add("accept_divergence", unless(o.AcceptDivergence, false))
 	return given
 }
 

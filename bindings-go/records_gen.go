@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "fcdb394846e1318e"
+var schema = "e2f8974dd8d6f353"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -140,6 +140,8 @@ const (
 	// ErrSuspended: the task waits without a worker, and its handler is called again when the wait is over. Pass this error
 	// on, and undo nothing.
 	ErrSuspended ErrorKind = "suspended"
+	// ErrTaskCancelled: the task of a workflow is cancelled or has expired. Undo its steps, and then pass this error on.
+	ErrTaskCancelled ErrorKind = "task_cancelled"
 )
 
 // EventKind says: what happened to a map.
@@ -338,6 +340,9 @@ const (
 	TaskCancelled TaskState = "cancelled"
 	// TaskWaiting: its handler sleeps, or waits for a signal or a child task. It holds no worker.
 	TaskWaiting TaskState = "waiting"
+	// TaskDiverged: its [workflow](crate::pool::KindOptions::workflow()) has left the path of earlier runs, and has stopped
+	// before any effect. It waits for other code, or for an operator. Counts and filters of waiting tasks include it.
+	TaskDiverged TaskState = "diverged"
 )
 
 // WaitCause says: the cause of a task's or an event's wait.
@@ -383,6 +388,8 @@ const (
 	CauseHung WaitCause = "hung"
 	// CauseWorkerStuck: the event loop of its worker or consumer is blocked.
 	CauseWorkerStuck WaitCause = "worker_stuck"
+	// CauseDiverged: its workflow has left the path that earlier runs have recorded.
+	CauseDiverged WaitCause = "diverged"
 )
 
 // Behind says: what happens if a stream is full and a group has not acknowledged the oldest events.

@@ -356,6 +356,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             local: false,
             begin: pool_enqueue_and_notify,
         },
+        "pool.check_replays" => {
+            &Operation { name: "pool.check_replays", writes: true, local: false, begin: pool_check_replays }
+        }
         "task.id" => &Operation { name: "task.id", writes: false, local: false, begin: task_id },
         "task.is_new" => &Operation { name: "task.is_new", writes: false, local: false, begin: task_is_new },
         "task.info" => &Operation { name: "task.info", writes: false, local: false, begin: task_info },
@@ -397,6 +400,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "task.checkpoints", writes: false, local: false, begin: task_checkpoints }
         }
         "task.notify" => &Operation { name: "task.notify", writes: true, local: false, begin: task_notify },
+        "task.notify_once" => {
+            &Operation { name: "task.notify_once", writes: true, local: false, begin: task_notify_once }
+        }
         "task.ask" => &Operation { name: "task.ask", writes: true, local: false, begin: task_ask },
         "task.run_again" => {
             &Operation { name: "task.run_again", writes: true, local: false, begin: task_run_again }
@@ -807,6 +813,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "job.next_message" => {
             &Operation { name: "job.next_message", writes: true, local: false, begin: job_next_message }
         }
+        "job.is_new" => &Operation { name: "job.is_new", writes: true, local: false, begin: job_is_new },
+        "job.now" => &Operation { name: "job.now", writes: true, local: false, begin: job_now },
+        "job.uuid" => &Operation { name: "job.uuid", writes: true, local: false, begin: job_uuid },
         "job.dead_letter" => {
             &Operation { name: "job.dead_letter", writes: false, local: false, begin: job_dead_letter }
         }
@@ -815,6 +824,13 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         }
         "job.cancel_cause" => {
             &Operation { name: "job.cancel_cause", writes: false, local: true, begin: job_cancel_cause }
+        }
+        "job.rename" => &Operation { name: "job.rename", writes: false, local: true, begin: job_rename },
+        "job.blame_cancel" => {
+            &Operation { name: "job.blame_cancel", writes: false, local: true, begin: job_blame_cancel }
+        }
+        "job.note_unreadable" => {
+            &Operation { name: "job.note_unreadable", writes: false, local: true, begin: job_note_unreadable }
         }
         "job.passes_cancel_on" => &Operation {
             name: "job.passes_cancel_on",
@@ -859,6 +875,7 @@ pub const OPERATIONS_ADDING_WORK: &[&str] = &[
     "pool.notify",
     "pool.enqueue_and_notify",
     "task.notify",
+    "task.notify_once",
     "task.run_again",
 ];
 
@@ -1762,6 +1779,11 @@ fn pool_enqueue_and_notify(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(waits(on.enqueue_and_notify(kind, payload, name, message, options)))
 }
 
+fn pool_check_replays(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    Ok(waits(on.check_replays()))
+}
+
 fn task_id(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Task = target(on)?;
     Ok(Begun::Ready(on.id()?.into()))
@@ -1872,6 +1894,14 @@ fn task_notify(on: &Object, args: &mut Args) -> Result<Begun> {
     let name = args.take("the name")?;
     let value = args.take("the value")?;
     Ok(waits(on.notify(name, value)))
+}
+
+fn task_notify_once(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    let name = args.take("the name")?;
+    let value = args.take("the value")?;
+    let dedup_id = args.take("the dedup_id")?;
+    Ok(waits(on.notify_once(name, value, dedup_id)))
 }
 
 fn task_ask(on: &Object, args: &mut Args) -> Result<Begun> {
@@ -2980,6 +3010,24 @@ fn job_next_message(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(waits(on.next_message(name, options)))
 }
 
+fn job_is_new(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(waits(on.is_new(name)))
+}
+
+fn job_now(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(waits(on.now(name)))
+}
+
+fn job_uuid(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(waits(on.uuid(name)))
+}
+
 fn job_dead_letter(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     Ok(waits(on.dead_letter()))
@@ -2995,6 +3043,26 @@ fn job_answer_to(on: &Object, args: &mut Args) -> Result<Begun> {
 fn job_cancel_cause(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     Ok(Begun::Ready(on.cancel_cause()?.into()))
+}
+
+fn job_rename(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let earlier = args.take("the earlier")?;
+    let name = args.take("the name")?;
+    Ok(Begun::Ready(on.rename(earlier, name)?.into()))
+}
+
+fn job_blame_cancel(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let is_only = args.take("the is_only")?;
+    Ok(Begun::Ready(on.blame_cancel(is_only)?.into()))
+}
+
+fn job_note_unreadable(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let reason = args.take("the reason")?;
+    let name = args.take("the name")?;
+    Ok(Begun::Ready(on.note_unreadable(reason, name)?.into()))
 }
 
 fn job_passes_cancel_on(on: &Object, args: &mut Args) -> Result<Begun> {
@@ -3464,6 +3532,7 @@ impl Options for api::KindOptions {
         ("compensates", None),
         ("on_dead", None),
         ("exact_replay", None),
+        ("workflow", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3478,6 +3547,7 @@ impl Options for api::KindOptions {
             compensates: args.option("compensates")?,
             on_dead: args.option("on_dead")?,
             exact_replay: args.option("exact_replay")?,
+            workflow: args.option("workflow")?,
         })
     }
 }
@@ -3804,6 +3874,7 @@ impl Options for api::ResumeOptions {
         ("forget_all", None),
         ("keep", None),
         ("forget_errors", None),
+        ("accept_divergence", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3813,6 +3884,7 @@ impl Options for api::ResumeOptions {
             forget_all: args.option("forget_all")?,
             keep: args.option("keep")?,
             forget_errors: args.option("forget_errors")?,
+            accept_divergence: args.option("accept_divergence")?,
         })
     }
 }
@@ -5135,6 +5207,7 @@ impl Word for ponos::ErrorKind {
         ("fenced", Self::Fenced),
         ("internal", Self::Internal),
         ("suspended", Self::Suspended),
+        ("task_cancelled", Self::TaskCancelled),
     ];
 }
 
@@ -5228,6 +5301,7 @@ impl Word for ponos::pool::TaskState {
         ("dead", Self::Dead),
         ("cancelled", Self::Cancelled),
         ("waiting", Self::Waiting),
+        ("diverged", Self::Diverged),
     ];
 }
 
@@ -5252,6 +5326,7 @@ impl Word for ponos::WaitCause {
         ("child", Self::Child),
         ("hung", Self::Hung),
         ("worker_stuck", Self::WorkerStuck),
+        ("diverged", Self::Diverged),
     ];
 }
 

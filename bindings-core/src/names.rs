@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "fcdb394846e1318e";
+pub(crate) const SCHEMA: &str = "e2f8974dd8d6f353";
 
 /// The options whose names in Go are more than a change of case.
 pub(crate) const GO_NAMES: &[(&str, &str)] = &[
@@ -54,6 +54,7 @@ pub(crate) const TIMES: &[&str] = &[
 
 /// The options that are none.
 pub(crate) const NAMES: &[&str] = &[
+    "accept_divergence",
     "advertise",
     "after",
     "all",
@@ -183,5 +184,6 @@ pub(crate) const NAMES: &[&str] = &[
     "when_behind",
     "when_down",
     "worker",
+    "workflow",
     "zone",
 ];

@@ -2,13 +2,12 @@
 
 use std::time::{Duration, SystemTime};
 
-use ponos::model::map::value::Deadline;
 use ponos::pool::ResumePlan;
 use ponos::{Error, Result};
 
 use super::pool::backoff;
 use super::{Job, Pool, ResumeOptions, SignalOptions, Task, TaskInfo, TaskOptions};
-use crate::args::Value;
+use crate::args::{Timestamp, Value};
 use crate::error_detail;
 
 /// # Writes
@@ -33,10 +32,10 @@ impl Job {
     /// Returns the time at which the first run got here, by the engine's clock.
     ///
     /// *Errors*: as `sleep`. *Cost*: one round trip; none if it is stored.
-    pub async fn now(self, name: String) -> Result<Deadline> {
+    pub async fn now(self, name: String) -> Result<Timestamp> {
         let since_epoch =
             self.0.job()?.now(&name).await?.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-        Deadline::new(since_epoch.as_millis() as u64).ok_or_else(|| Error::internal("the engine has no time"))
+        Ok(Timestamp(since_epoch.as_millis() as u64))
     }
 
     /// Returns a UUID that is the same in all runs. It follows from `token_of`, so it is no secret.

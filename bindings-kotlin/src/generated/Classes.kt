@@ -4312,6 +4312,21 @@ public class Pool<T : Any> internal constructor(
             )
         }
 
+    /**
+     * Replays each unfinished workflow that has run before, and returns those that diverge; their `error`
+     * says how. Open the client with "memory://?replay=check", import an export of real tasks, and start a
+     * worker with the new code. No step runs there. Tasks of kinds without a worker are left out.
+     *
+     * Errors: [PonosException.Invalid] on any other URL, and without a worker; [PonosException.Timeout] if
+     * a task does not start, as under a pause; [PonosException.Closed].
+     *
+     * Cost: one run of each task, and three seconds more if it diverges.
+     */
+    public suspend fun checkReplays(): List<TaskInfo> {
+        val answer = handle.call("pool.check_replays")
+        return answer.asListOf { it.asTaskInfo() }
+    }
+
     /** The same object, with values of another type. Both codecs must have the same name. */
     public fun <V : Any> withCodec(codec: Codec<V>): Pool<V> = Pool(handle, codec.inPlaceOf(this.codec))
 
@@ -4451,6 +4466,8 @@ public class Task<T : Any> internal constructor(
      * @param keep It forgets all but these.
      * @param forgetErrors It and its children forget all stored errors, also those after which other steps
      * have run.
+     * @param acceptDivergence A diverged task goes on with the code that it has now. Steps that it has no
+     * checkpoint for run, even if they ran under another name.
      */
     public suspend fun resume(
         forget: List<String> = emptyList(),
@@ -4458,6 +4475,7 @@ public class Task<T : Any> internal constructor(
         forgetAll: Boolean = false,
         keep: List<String> = emptyList(),
         forgetErrors: Boolean = false,
+        acceptDivergence: Boolean = false,
     ) {
         val options = listOf<Any?>(
             forget,
@@ -4465,6 +4483,7 @@ public class Task<T : Any> internal constructor(
             forgetAll,
             keep,
             forgetErrors,
+            acceptDivergence,
         )
         handle.call("task.resume", options)
     }
@@ -4479,6 +4498,8 @@ public class Task<T : Any> internal constructor(
      * @param keep It forgets all but these.
      * @param forgetErrors It and its children forget all stored errors, also those after which other steps
      * have run.
+     * @param acceptDivergence A diverged task goes on with the code that it has now. Steps that it has no
+     * checkpoint for run, even if they ran under another name.
      */
     public suspend fun resumeWith(
         payload: T,
@@ -4487,6 +4508,7 @@ public class Task<T : Any> internal constructor(
         forgetAll: Boolean = false,
         keep: List<String> = emptyList(),
         forgetErrors: Boolean = false,
+        acceptDivergence: Boolean = false,
     ) {
         val options = listOf<Any?>(
             forget,
@@ -4494,6 +4516,7 @@ public class Task<T : Any> internal constructor(
             forgetAll,
             keep,
             forgetErrors,
+            acceptDivergence,
         )
         handle.call("task.resume_with", codec.write(payload), options)
     }
@@ -4642,6 +4665,22 @@ public class Task<T : Any> internal constructor(
     }
 
     /**
+     * Sends a message as `notify` does, but the handler skips it if it has got one with this `dedupId`
+     * from that mailbox. When the task begins again, it remembers the last 1,000 ids.
+     *
+     * Errors: [PonosException.Invalid] for an empty id; as `notify`.
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun notifyOnce(
+        name: String,
+        value: T,
+        dedupId: String,
+    ) {
+        handle.call("task.notify_once", name, codec.write(value), dedupId)
+    }
+
+    /**
      * Sends a request to the mailbox of this name, and waits for the answer, at most for the time
      * `within`.
      *
@@ -4687,6 +4726,8 @@ public class Task<T : Any> internal constructor(
      * @param keep It forgets all but these.
      * @param forgetErrors It and its children forget all stored errors, also those after which other steps
      * have run.
+     * @param acceptDivergence A diverged task goes on with the code that it has now. Steps that it has no
+     * checkpoint for run, even if they ran under another name.
      */
     public suspend fun planResume(
         forget: List<String> = emptyList(),
@@ -4694,6 +4735,7 @@ public class Task<T : Any> internal constructor(
         forgetAll: Boolean = false,
         keep: List<String> = emptyList(),
         forgetErrors: Boolean = false,
+        acceptDivergence: Boolean = false,
     ): ResumePlan {
         val options = listOf<Any?>(
             forget,
@@ -4701,6 +4743,7 @@ public class Task<T : Any> internal constructor(
             forgetAll,
             keep,
             forgetErrors,
+            acceptDivergence,
         )
         val answer = handle.call("task.plan_resume", options)
         return answer.asResumePlan()
@@ -7401,7 +7444,7 @@ public class PonosJob<T : Any> internal constructor(
             timeout,
         )
         val answer = handle.waitFor("job.wait", name, options)
-        return answer?.asValue(codec)
+        return handle.readStored(name) { answer?.asValue(codec) }
     }
 
     /**
@@ -7552,7 +7595,7 @@ public class PonosJob<T : Any> internal constructor(
             timeout,
         )
         val answer = handle.waitFor("job.call", name, kind, codec.write(payload), options)
-        return answer?.asValue(codec)
+        return handle.readStored(name) { answer?.asValue(codec) }
     }
 
     /**
@@ -7947,7 +7990,7 @@ public class PonosJob<T : Any> internal constructor(
             timeout,
         )
         val answer = handle.waitFor("job.join", name, options)
-        return answer?.asValue(codec)
+        return handle.readStored(name) { answer?.asValue(codec) }
     }
 
     /**
@@ -7964,7 +8007,7 @@ public class PonosJob<T : Any> internal constructor(
             timeout,
         )
         val answer = handle.waitFor("job.join_called", name, options)
-        return answer?.asValue(codec)
+        return handle.readStored(name) { answer?.asValue(codec) }
     }
 
     /**
@@ -8033,7 +8076,8 @@ public class PonosJob<T : Any> internal constructor(
 
     /**
      * Begins the task again when the handler has returned, with this payload and without checkpoints. It
-     * keeps its id, its key, its options, and the signals that it has not taken.
+     * keeps its id, its key, its options, and the signals that it has not taken. In a `workflow` it ends
+     * the run at once, as a suspension does.
      */
     public fun again(
         payload: T,
@@ -8089,7 +8133,7 @@ public class PonosJob<T : Any> internal constructor(
         handle.now("job.check_timeout", options)
     }
 
-    /** Says that a wait for the result of this task is one of this handler, which then lends its room. */
+    /** Says that a wait for the result of this task is one of this handler, which then lends its permit. */
     internal fun adopt(
         id: String,
     ) {
@@ -8117,7 +8161,51 @@ public class PonosJob<T : Any> internal constructor(
             timeout,
         )
         val answer = handle.waitFor("job.next_message", name, options)
-        return answer?.asValue(codec)
+        return handle.readStored(name) { answer?.asValue(codec) }
+    }
+
+    /**
+     * Returns whether this task takes the new way at a change of the code. That is false if an earlier run
+     * has already gone past this place without asking. The answer is stored, so it is the same in all
+     * later runs.
+     *
+     * Errors: [PonosException.Invalid] if another call has this name; as `sleep`.
+     *
+     * Cost: one round trip; none if it is stored.
+     */
+    public suspend fun isNew(
+        name: String,
+    ): Boolean {
+        val answer = handle.call("job.is_new", name)
+        return answer.asBoolean()
+    }
+
+    /**
+     * Returns the time at which the first run got here, by the engine's clock.
+     *
+     * Errors: as `sleep`.
+     *
+     * Cost: one round trip; none if it is stored.
+     */
+    public suspend fun now(
+        name: String,
+    ): Instant {
+        val answer = handle.call("job.now", name)
+        return answer.asInstant()
+    }
+
+    /**
+     * Returns a UUID that is the same in all runs. It follows from `tokenOf`, so it is no secret.
+     *
+     * Errors: as `sleep`.
+     *
+     * Cost: one round trip; none if it is stored.
+     */
+    public suspend fun uuid(
+        name: String,
+    ): String {
+        val answer = handle.call("job.uuid", name)
+        return answer.asText()
     }
 
     /**
@@ -8150,6 +8238,38 @@ public class PonosJob<T : Any> internal constructor(
      */
     public val cancelCause: String
         get() = handle.now("job.cancel_cause").asText()
+
+    /**
+     * Says that the step, sleep or child `name` was called `earlier` before. A task that has a checkpoint
+     * with the earlier name goes on with that, and `tokenOf` stays the same. Call it before both, and keep
+     * it while tasks with the earlier name are unfinished.
+     *
+     * Errors: [PonosException.Invalid] if this run has used `name` already.
+     */
+    public fun rename(
+        earlier: String,
+        name: String,
+    ) {
+        handle.now("job.rename", earlier, name)
+    }
+
+    /** Reports that the handler ends with an error that has its cancel in it, or that is only the cancel. */
+    internal fun blameCancel(
+        isOnly: Boolean,
+    ) {
+        handle.now("job.blame_cancel", isOnly)
+    }
+
+    /**
+     * Reports that a stored value cannot be decoded. A workflow stops, and this fails with
+     * [PonosException.Suspended].
+     */
+    internal fun noteUnreadable(
+        reason: String,
+        name: String? = null,
+    ) {
+        handle.now("job.note_unreadable", reason, name)
+    }
 
     /**
      * Whether a handler that ends with the error of this text only passes its cancel on. That is no
@@ -8536,6 +8656,12 @@ public class KindOptions(
      * mailbox, a detached child, or the timeout or the pauses of a step or child.
      */
     public val exactReplay: Boolean? = null,
+    /**
+     * Declares a workflow. A run that leaves the path of earlier runs stops before any effect, in the
+     * state "diverged". Each step is retried by `retries` and `retryAfter`, and an error that leaves the
+     * handler ends the task. It `compensates`, and its replay is exact.
+     */
+    public val workflow: Boolean = false,
 ) {
     internal fun lower(): Map<String, Any?> = mapOf(
         "retries" to retries,
@@ -8548,5 +8674,6 @@ public class KindOptions(
         "compensates" to compensates,
         "on_dead" to onDead,
         "exact_replay" to exactReplay,
+        "workflow" to workflow,
     )
 }

@@ -40,6 +40,7 @@ internal val OPERATIONS_ADDING_WORK: Set<String> = setOf(
     "pool.notify",
     "pool.enqueue_and_notify",
     "task.notify",
+    "task.notify_once",
     "task.run_again",
 )
 

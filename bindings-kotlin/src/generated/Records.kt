@@ -2351,6 +2351,10 @@ public abstract class PonosException private constructor(
      */
     public class Suspended(message: String, maybeApplied: Boolean = false, cause: Throwable? = null) :
         PonosException(message, maybeApplied, cause)
+
+    /** The task of a workflow is cancelled or has expired. Undo its steps, and then pass this error on. */
+    public class TaskCancelled(message: String, maybeApplied: Boolean = false, cause: Throwable? = null) :
+        PonosException(message, maybeApplied, cause)
 }
 
 internal fun exceptionOf(kind: String, text: String, maybeApplied: Boolean, cause: Throwable?): PonosException = when (kind) {
@@ -2364,6 +2368,7 @@ internal fun exceptionOf(kind: String, text: String, maybeApplied: Boolean, caus
     "limited" -> PonosException.Limited(text, maybeApplied, cause)
     "fenced" -> PonosException.Fenced(text, maybeApplied, cause)
     "suspended" -> PonosException.Suspended(text, maybeApplied, cause)
+    "task_cancelled" -> PonosException.TaskCancelled(text, maybeApplied, cause)
     else -> PonosException.Internal(text, maybeApplied, cause)
 }
 
@@ -2543,6 +2548,12 @@ public enum class TaskState {
     CANCELLED,
     /** Its handler sleeps, or waits for a signal or a child task. It holds no worker. */
     WAITING,
+    /**
+     * Its [workflow](crate::pool::KindOptions::workflow()) has left the path of earlier runs, and has
+     * stopped before any effect. It waits for other code, or for an operator. Counts and filters of
+     * waiting tasks include it.
+     */
+    DIVERGED,
 }
 
 /** The cause of a task's or an event's wait. */
@@ -2588,6 +2599,8 @@ public enum class WaitCause {
     HUNG,
     /** The event loop of its worker or consumer is blocked. */
     WORKER_STUCK,
+    /** Its workflow has left the path that earlier runs have recorded. */
+    DIVERGED,
 }
 
 /** What happens if a stream is full and a group has not acknowledged the oldest events. */

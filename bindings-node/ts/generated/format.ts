@@ -1,7 +1,7 @@
 // @generated from bindings-core/src/layout.rs by `make generate`: the numbers of what crosses the border.
 
 /** Names the description that this package is made of. */
-export const SCHEMA = "fcdb394846e1318e";
+export const SCHEMA = "e2f8974dd8d6f353";
 
 // What the byte in front of a value says that it is.
 export const BYTES = 6;
@@ -44,5 +44,6 @@ export const OPERATIONS_ADDING_WORK = new Set([
   "pool.notify",
   "pool.enqueue_and_notify",
   "task.notify",
+  "task.notify_once",
   "task.run_again",
 ]);

@@ -14,6 +14,7 @@ import type { Content } from "../packed.js";
 import { type CallOptions, call, read } from "../queue.js";
 import type { Step } from "../step.js";
 import { unlessSuspended } from "../suspension.js";
+import { readStored } from "../unreadable.js";
 import { checkTimeout, durableWait } from "../waits.js";
 import type * as Options from "./options.js";
 import * as records from "./records.js";
@@ -359,7 +360,13 @@ export class Job<T> extends Held<T> {
       durableWait<Content | undefined>(this[NATIVE], "job.wait", [name], others),
     );
     // A signal without a value is `null`, because `undefined` means a time-out.
-    return found && (decodeCheckpoint(signalValues(this[VALUES], codec), found, null) as S);
+    const values = signalValues(this[VALUES], codec);
+    return (
+      found &&
+      unlessSuspended(this[NATIVE], () =>
+        readStored(this[NATIVE], name, () => decodeCheckpoint(values, found, null) as S),
+      )
+    );
   }
 
   /**
@@ -394,7 +401,12 @@ export class Job<T> extends Held<T> {
     const found = await unlessSuspended(this[NATIVE], () =>
       durableWait<Content | undefined>(this[NATIVE], "job.join_called", [name], ofWait),
     );
-    return found && (this[VALUES].decodeResult(found) as unknown as R);
+    return (
+      found &&
+      unlessSuspended(this[NATIVE], () =>
+        readStored(this[NATIVE], name, () => this[VALUES].decodeResult(found) as unknown as R),
+      )
+    );
   }
 
   /**
@@ -426,7 +438,12 @@ export class Job<T> extends Held<T> {
     const found = await unlessSuspended(this[NATIVE], () =>
       durableWait<Content | undefined>(this[NATIVE], "job.join", [name], options),
     );
-    return found && (this[VALUES].decodeResult(found) as unknown as R);
+    return (
+      found &&
+      unlessSuspended(this[NATIVE], () =>
+        readStored(this[NATIVE], name, () => this[VALUES].decodeResult(found) as unknown as R),
+      )
+    );
   }
 
   /**
@@ -453,7 +470,8 @@ export class Job<T> extends Held<T> {
 
   /**
    * Begins the task again when the handler has returned, with this payload and without checkpoints. It keeps
-   * its id, its key, its options, and the signals that it has not taken.
+   * its id, its key, its options, and the signals that it has not taken. In a `workflow` it ends the run at
+   * once, as a suspension does.
    */
   again(payload: T): void {
     read(this[NATIVE], "job.again", [this[VALUES].encode(payload)]);
@@ -476,7 +494,50 @@ export class Job<T> extends Held<T> {
       durableWait<Content | undefined>(this[NATIVE], "job.next_message", [name], others),
     );
     // A signal without a value is `null`, because `undefined` means a time-out.
-    return found && (decodeCheckpoint(signalValues(this[VALUES], codec), found, null) as S);
+    const values = signalValues(this[VALUES], codec);
+    return (
+      found &&
+      unlessSuspended(this[NATIVE], () =>
+        readStored(this[NATIVE], name, () => decodeCheckpoint(values, found, null) as S),
+      )
+    );
+  }
+
+  /**
+   * Returns whether this task takes the new way at a change of the code. That is false if an earlier run has
+   * already gone past this place without asking. The answer is stored, so it is the same in all later runs.
+   *
+   * *Errors*: `invalid` if another call has this name; as `sleep`.
+   * *Cost*: one round trip; none if it is stored.
+   */
+  isNew(name: string, options?: CallOptions): Promise<boolean> {
+    return unlessSuspended<boolean>(this[NATIVE], async () => {
+      return await call(this[NATIVE], "job.is_new", [name], options);
+    });
+  }
+
+  /**
+   * Returns the time at which the first run got here, by the engine's clock.
+   *
+   * *Errors*: as `sleep`.
+   * *Cost*: one round trip; none if it is stored.
+   */
+  now(name: string, options?: CallOptions): Promise<Date> {
+    return unlessSuspended<Date>(this[NATIVE], async () => {
+      return await call(this[NATIVE], "job.now", [name], options);
+    });
+  }
+
+  /**
+   * Returns a UUID that is the same in all runs. It follows from `tokenOf`, so it is no secret.
+   *
+   * *Errors*: as `sleep`.
+   * *Cost*: one round trip; none if it is stored.
+   */
+  uuid(name: string, options?: CallOptions): Promise<string> {
+    return unlessSuspended<string>(this[NATIVE], async () => {
+      return await call(this[NATIVE], "job.uuid", [name], options);
+    });
   }
 
   /**
@@ -507,6 +568,17 @@ export class Job<T> extends Held<T> {
    */
   get cancelCause(): string {
     return read(this[NATIVE], "job.cancel_cause");
+  }
+
+  /**
+   * Says that the step, sleep or child `name` was called `earlier` before. A task that has a checkpoint with
+   * the earlier name goes on with that, and `tokenOf` stays the same. Call it before both, and keep it while
+   * tasks with the earlier name are unfinished.
+   *
+   * *Errors*: `invalid` if this run has used `name` already.
+   */
+  rename(earlier: string, name: string): void {
+    read(this[NATIVE], "job.rename", [earlier, name]);
   }
 
   /** Yields the messages to a resident, until it has to end here: see `receive`. */

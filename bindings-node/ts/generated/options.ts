@@ -354,6 +354,12 @@ export interface KindOptions {
    * child, or the timeout or the pauses of a step or child.
    */
   exactReplay?: boolean | undefined;
+  /**
+   * Declares a workflow. A run that leaves the path of earlier runs stops before any effect, in the state
+   * "diverged". Each step is retried by `retries` and `retryAfterMs`, and an error that leaves the handler
+   * ends the task. It `compensates`, and its replay is exact.
+   */
+  workflow?: boolean | undefined;
 }
 
 /** Limits for the tasks of a tenant, a kind or a key, over all workers. */
@@ -665,6 +671,11 @@ export interface ResumeOptions extends CallOptions {
   keep?: readonly string[] | undefined;
   /** It and its children forget all stored errors, also those after which other steps have run. */
   forgetErrors?: boolean | undefined;
+  /**
+   * A diverged task goes on with the code that it has now. Steps that it has no checkpoint for run, even if
+   * they ran under another name.
+   */
+  acceptDivergence?: boolean | undefined;
 }
 
 /** Which entries of a map are read. */

@@ -729,6 +729,21 @@ export class Pool<T> extends Named<T> {
   }
 
   /**
+   * Replays each unfinished workflow that has run before, and returns those that diverge; their `error` says
+   * how. Open the client with "memory://?replay=check", import an export of real tasks, and start a worker
+   * with the new code. No step runs there. Tasks of kinds without a worker are left out.
+   *
+   * *Errors*: `invalid` on any other URL, and without a worker; `timeout` if a task does not start, as under a
+   * pause; `closed`.
+   * *Cost*: one run of each task, and three seconds more if it diverges.
+   */
+  async checkReplays(options?: CallOptions): Promise<records.TaskInfo[]> {
+    return (await call<records.TaskInfoFields[]>(this[NATIVE], "pool.check_replays", [], options)).map(
+      records.taskInfo,
+    );
+  }
+
+  /**
    * Adds middleware around the calls that add tasks, around handlers, or both. The first one added is the
    * outermost. It applies to this object, and to the workers that it starts from now on.
    *

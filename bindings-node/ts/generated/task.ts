@@ -241,6 +241,28 @@ export class Task<T> extends Held<T> {
   }
 
   /**
+   * Sends a message as `notify` does, but the handler skips it if it has got one with this `dedupId` from that
+   * mailbox. When the task begins again, it remembers the last 1,000 ids.
+   *
+   * *Errors*: `invalid` for an empty id; as `notify`.
+   * *Cost*: one round trip.
+   */
+  async notifyOnce<S = T>(
+    name: string,
+    value: S,
+    dedupId: string,
+    options: CallOptions & CheckpointOptions<S> = {},
+  ): Promise<void> {
+    const { codec, ...others } = checked(options);
+    await call(
+      this[NATIVE],
+      "task.notify_once",
+      [name, signalValues(this[VALUES], codec).encode(value), dedupId],
+      others,
+    );
+  }
+
+  /**
    * Sends a request to the mailbox of this name, and waits for the answer, at most for the time `within`.
    *
    * *Errors*: as `notify`; `not_found` also if it gives no answer; `timeout` if no answer came in time: the

@@ -93,6 +93,8 @@ export type Consistency = "one" | "quorum" | "all";
  * - `"internal"`: A bug in Ponos or in the engine. Please report it.
  * - `"suspended"`: The task waits without a worker, and its handler is called again when the wait is over.
  * Pass this error on, and undo nothing.
+ * - `"task_cancelled"`: The task of a workflow is cancelled or has expired. Undo its steps, and then pass
+ * this error on.
  */
 export type ErrorKind =
   | "invalid"
@@ -105,7 +107,8 @@ export type ErrorKind =
   | "limited"
   | "fenced"
   | "internal"
-  | "suspended";
+  | "suspended"
+  | "task_cancelled";
 
 /**
  * What happened to a map.
@@ -253,6 +256,9 @@ export type State = "live" | "stale" | "resyncing" | "closed";
  * - `"dead"`: It was given up.
  * - `"cancelled"`: It was cancelled.
  * - `"waiting"`: Its handler sleeps, or waits for a signal or a child task. It holds no worker.
+ * - `"diverged"`: Its [workflow](crate::pool::KindOptions::workflow()) has left the path of earlier runs,
+ * and has stopped before any effect. It waits for other code, or for an operator. Counts and filters of
+ * waiting tasks include it.
  */
 export type TaskState =
   | "queued"
@@ -263,7 +269,8 @@ export type TaskState =
   | "done"
   | "dead"
   | "cancelled"
-  | "waiting";
+  | "waiting"
+  | "diverged";
 
 /**
  * The cause of a task's or an event's wait.
@@ -288,6 +295,7 @@ export type TaskState =
  * - `"hung"`: Its handler hangs, or the handlers that fill its workers or its limit do: they are silent for
  * far longer than others take.
  * - `"worker_stuck"`: The event loop of its worker or consumer is blocked.
+ * - `"diverged"`: Its workflow has left the path that earlier runs have recorded.
  */
 export type WaitCause =
   | "nothing"
@@ -308,7 +316,8 @@ export type WaitCause =
   | "signal"
   | "child"
   | "hung"
-  | "worker_stuck";
+  | "worker_stuck"
+  | "diverged";
 
 /**
  * What happens if a stream is full and a group has not acknowledged the oldest events.

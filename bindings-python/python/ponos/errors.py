@@ -90,6 +90,13 @@ class SuspendedError(Interruption):
     """Its kind in lower case, the same in every language."""
 
 
+class TaskCancelledError(PonosError):
+    """The task of a workflow is cancelled or has expired. Undo its steps, and then pass this error on."""
+
+    kind = "task_cancelled"
+    """Its kind in lower case, the same in every language."""
+
+
 __all__ = [
     "ClosedError",
     "ConflictError",
@@ -100,5 +107,6 @@ __all__ = [
     "NotFoundError",
     "QuorumError",
     "SuspendedError",
+    "TaskCancelledError",
     "UnavailableError",
 ]

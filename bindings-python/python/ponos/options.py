@@ -43,6 +43,11 @@ class KindOptions(TypedDict, total=False):
     Default: true with `compensates` or `on_dead`, and for a handler that uses a mailbox, a detached child, or the
     timeout or the pauses of a step or child.
     """
+    workflow: bool
+    """Declares a workflow. A run that leaves the path of earlier runs stops before any effect, in the state
+    "diverged". Each step is retried by `retries` and `retry_after`, and an error that leaves the handler ends the
+    task. It `compensates`, and its replay is exact.
+    """
 
 
 class ScheduleOptions(TypedDict, total=False):

@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "fcdb394846e1318e"
+SCHEMA = "e2f8974dd8d6f353"
 
 
 class Announcement(Data, Generic[V]):
@@ -316,7 +316,16 @@ class ErrorGroup(Data):
     kind: str
     """Their kind."""
     state: Literal[
-        "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+        "queued",
+        "delayed",
+        "running",
+        "retrying",
+        "parked",
+        "done",
+        "dead",
+        "cancelled",
+        "waiting",
+        "diverged",
     ]
     """Their state."""
     error_pattern: str
@@ -1059,7 +1068,16 @@ class ScheduleRun(Data):
     task: str
     """The id of its task."""
     state: Literal[
-        "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+        "queued",
+        "delayed",
+        "running",
+        "retrying",
+        "parked",
+        "done",
+        "dead",
+        "cancelled",
+        "waiting",
+        "diverged",
     ]
     """The state of that: done, dead, parked or cancelled."""
     ended: float | None = None
@@ -1291,7 +1309,16 @@ class TaskInfo(Data):
     tenant: str
     """Its tenant; empty if it has none."""
     state: Literal[
-        "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+        "queued",
+        "delayed",
+        "running",
+        "retrying",
+        "parked",
+        "done",
+        "dead",
+        "cancelled",
+        "waiting",
+        "diverged",
     ]
     """Whether it waits, runs or has ended, and how."""
     unserved: bool
@@ -1443,6 +1470,7 @@ class Why(Data):
         "child",
         "hung",
         "worker_stuck",
+        "diverged",
     ]
     """The cause."""
     reason: str

@@ -99,6 +99,7 @@ from ..records import (
 from ..snapshot import Reads, Snapshot
 from ..starts import Start
 from ..thread_branches import ThreadWait
+from ..unreadable import read_stored
 from .feed import Feed
 
 if TYPE_CHECKING:
@@ -2204,7 +2205,16 @@ class Pool(Held[V]):
     def resume_all(
         self,
         state: Literal[
-            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+            "queued",
+            "delayed",
+            "running",
+            "retrying",
+            "parked",
+            "done",
+            "dead",
+            "cancelled",
+            "waiting",
+            "diverged",
         ],
         max: int,
     ) -> int:
@@ -2361,7 +2371,16 @@ class Pool(Held[V]):
     def tasks(
         self,
         state: Literal[
-            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+            "queued",
+            "delayed",
+            "running",
+            "retrying",
+            "parked",
+            "done",
+            "dead",
+            "cancelled",
+            "waiting",
+            "diverged",
         ],
         max: int,
     ) -> list[TaskInfo]:
@@ -2520,7 +2539,16 @@ class Pool(Held[V]):
         self,
         *,
         state: Literal[
-            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+            "queued",
+            "delayed",
+            "running",
+            "retrying",
+            "parked",
+            "done",
+            "dead",
+            "cancelled",
+            "waiting",
+            "diverged",
         ]
         | None = None,
         kind: str | None = None,
@@ -2588,7 +2616,16 @@ class Pool(Held[V]):
         self,
         *,
         state: Literal[
-            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+            "queued",
+            "delayed",
+            "running",
+            "retrying",
+            "parked",
+            "done",
+            "dead",
+            "cancelled",
+            "waiting",
+            "diverged",
         ]
         | None = None,
         kind: str | None = None,
@@ -2676,7 +2713,16 @@ class Pool(Held[V]):
         self,
         *,
         state: Literal[
-            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+            "queued",
+            "delayed",
+            "running",
+            "retrying",
+            "parked",
+            "done",
+            "dead",
+            "cancelled",
+            "waiting",
+            "diverged",
         ]
         | None = LEFT_OUT,
         kind: str | None = LEFT_OUT,
@@ -2748,7 +2794,16 @@ class Pool(Held[V]):
         self,
         *,
         state: Literal[
-            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+            "queued",
+            "delayed",
+            "running",
+            "retrying",
+            "parked",
+            "done",
+            "dead",
+            "cancelled",
+            "waiting",
+            "diverged",
         ]
         | None = LEFT_OUT,
         kind: str | None = LEFT_OUT,
@@ -2818,7 +2873,16 @@ class Pool(Held[V]):
         self,
         *,
         state: Literal[
-            "queued", "delayed", "running", "retrying", "parked", "done", "dead", "cancelled", "waiting"
+            "queued",
+            "delayed",
+            "running",
+            "retrying",
+            "parked",
+            "done",
+            "dead",
+            "cancelled",
+            "waiting",
+            "diverged",
         ]
         | None = LEFT_OUT,
         kind: str | None = LEFT_OUT,
@@ -3054,6 +3118,17 @@ class Pool(Held[V]):
             self._codec,
         )
 
+    def check_replays(self) -> list[TaskInfo]:
+        """Replays each unfinished workflow that has run before, and returns those that diverge; their `error` says how.
+        Open the client with "memory://?replay=check", import an export of real tasks, and start a worker with the new
+        code. No step runs there. Tasks of kinds without a worker are left out.
+
+        Errors: `InvalidError` on any other URL, and without a worker; `TimeoutError` if a task does not start, as
+        under a pause; `ClosedError`.
+        Cost: one run of each task, and three seconds more if it diverges.
+        """
+        return [TaskInfo(*each) for each in do(self._ask, "pool.check_replays")]
+
     def _open(self, kind: Callable[[Any], T], *args: object) -> T:
         return kind(do(self._ask, *args))
 
@@ -3164,6 +3239,7 @@ class Task(Held[V]):
         forget_all: bool = False,
         keep: Topics = (),
         forget_errors: bool = False,
+        accept_divergence: bool = False,
     ) -> None:
         """Starts it again after it was given up, parked or cancelled, with all its retries. With a failing step, or to
         forget checkpoints, it may also be "waiting".
@@ -3178,11 +3254,16 @@ class Task(Held[V]):
             forget_all: It forgets all.
             keep: It forgets all but these.
             forget_errors: It and its children forget all stored errors, also those after which other steps have run.
+            accept_divergence: A diverged task goes on with the code that it has now. Steps that it has no checkpoint for run, even if they ran under another name.
 
         Errors: `ConflictError` in another state, after a compensation, and for a cancelled task that is a resident or
         followed others; `InvalidError` for the name of a checkpoint that it does not have.
         """
-        do(self._ask, "task.resume", [forget, forget_from, forget_all, keep, forget_errors])
+        do(
+            self._ask,
+            "task.resume",
+            [forget, forget_from, forget_all, keep, forget_errors, accept_divergence],
+        )
 
     def resume_with(
         self,
@@ -3193,6 +3274,7 @@ class Task(Held[V]):
         forget_all: bool = False,
         keep: Topics = (),
         forget_errors: bool = False,
+        accept_divergence: bool = False,
     ) -> None:
         """Starts it again as `resume` does, with another payload. If the options do not say which checkpoints it keeps,
         a warning names them.
@@ -3203,12 +3285,13 @@ class Task(Held[V]):
             forget_all: It forgets all.
             keep: It forgets all but these.
             forget_errors: It and its children forget all stored errors, also those after which other steps have run.
+            accept_divergence: A diverged task goes on with the code that it has now. Steps that it has no checkpoint for run, even if they ran under another name.
         """
         do(
             self._ask,
             "task.resume_with",
             payload if isinstance(payload, bytes) else self._encode(payload),
-            [forget, forget_from, forget_all, keep, forget_errors],
+            [forget, forget_from, forget_all, keep, forget_errors, accept_divergence],
         )
 
     def why(self) -> Why:
@@ -3301,6 +3384,15 @@ class Task(Held[V]):
         """
         do(self._ask, "task.notify", name, encode_any(self._codec, value))
 
+    def notify_once(self, name: str, value: object, dedup_id: str) -> None:
+        """Sends a message as `notify` does, but the handler skips it if it has got one with this `dedup_id` from that
+        mailbox. When the task begins again, it remembers the last 1,000 ids.
+
+        Errors: `InvalidError` for an empty id; as `notify`.
+        Cost: one round trip.
+        """
+        do(self._ask, "task.notify_once", name, encode_any(self._codec, value), dedup_id)
+
     @overload
     def ask(self, name: str, value: object, within: float | timedelta, *, type: type[T]) -> T:
         """Sends a request to the mailbox of this name, and waits for the answer, at most for the time `within`.
@@ -3349,6 +3441,7 @@ class Task(Held[V]):
         forget_all: bool = False,
         keep: Topics = (),
         forget_errors: bool = False,
+        accept_divergence: bool = False,
     ) -> ResumePlan:
         """Says what `resume` would run again with these options, and changes nothing.
 
@@ -3358,12 +3451,17 @@ class Task(Held[V]):
             forget_all: It forgets all.
             keep: It forgets all but these.
             forget_errors: It and its children forget all stored errors, also those after which other steps have run.
+            accept_divergence: A diverged task goes on with the code that it has now. Steps that it has no checkpoint for run, even if they ran under another name.
 
         Errors: as `resume`.
         Cost: about five round trips, and as many for each parent.
         """
         return ResumePlan(
-            *do(self._ask, "task.plan_resume", [forget, forget_from, forget_all, keep, forget_errors])
+            *do(
+                self._ask,
+                "task.plan_resume",
+                [forget, forget_from, forget_all, keep, forget_errors, accept_divergence],
+            )
         )
 
     def watch_progress(self) -> Iterator[str]:
@@ -5736,7 +5834,9 @@ class Job(Held[V]):
         """
         with ThreadWait(self, name):
             found = do(self._ask, "job.wait", name, [timeout])
-        return None if found is None else form_of(self._codec, name, type).result(found)
+        return (
+            None if found is None else read_stored(self, name, form_of(self._codec, name, type).result, found)
+        )
 
     def first(self, name: str, among: Topics, *, timeout: float | timedelta | None = None) -> str:
         """Waits until one of several checkpoints has its outcome, and returns the name of that; empty text if the
@@ -5968,7 +6068,7 @@ class Job(Held[V]):
                     timeout,
                 ],
             )
-        return form_of(self._codec, name, type).result(found)
+        return read_stored(self, name, form_of(self._codec, name, type).result, found)
 
     def start(
         self,
@@ -6108,7 +6208,7 @@ class Job(Held[V]):
         """
         with ThreadWait(self, name):
             found = do(self._ask, "job.join", name, [timeout])
-        return form_of(self._codec, name, type).result(found)
+        return read_stored(self, name, form_of(self._codec, name, type).result, found)
 
     def once_with(self, name: str, step: Step) -> None:
         """Does a step on maps and streams together with a checkpoint: both are stored, or nothing. So it counts exactly
@@ -6127,7 +6227,8 @@ class Job(Held[V]):
 
     def again(self, payload: V) -> None:
         """Begins the task again when the handler has returned, with this payload and without checkpoints. It keeps its
-        id, its key, its options, and the signals that it has not taken.
+        id, its key, its options, and the signals that it has not taken. In a `workflow` it ends the run at once, as a
+        suspension does.
         """
         self._ask("job.again", self._encode(payload))
 
@@ -6166,7 +6267,34 @@ class Job(Held[V]):
         """
         with ThreadWait(self, name):
             found = do(self._ask, "job.next_message", name, [timeout])
-        return None if found is None else form_of(self._codec, name, type).result(found)
+        return (
+            None if found is None else read_stored(self, name, form_of(self._codec, name, type).result, found)
+        )
+
+    def is_new(self, name: str) -> bool:
+        """Returns whether this task takes the new way at a change of the code. That is false if an earlier run has
+        already gone past this place without asking. The answer is stored, so it is the same in all later runs.
+
+        Errors: `InvalidError` if another call has this name; as `sleep`.
+        Cost: one round trip; none if it is stored.
+        """
+        return do(self._ask, "job.is_new", name)
+
+    def now(self, name: str) -> float:
+        """Returns the time at which the first run got here, by the engine's clock. In seconds since 1970.
+
+        Errors: as `sleep`.
+        Cost: one round trip; none if it is stored.
+        """
+        return do(self._ask, "job.now", name)
+
+    def uuid(self, name: str) -> str:
+        """Returns a UUID that is the same in all runs. It follows from `token_of`, so it is no secret.
+
+        Errors: as `sleep`.
+        Cost: one round trip; none if it is stored.
+        """
+        return do(self._ask, "job.uuid", name)
 
     def dead_letter(self) -> TaskInfo:
         """Returns the dead letter for which `on_dead` has added this task, as it was at its death.
@@ -6189,6 +6317,15 @@ class Job(Held[V]):
         Otherwise it is empty.
         """
         return self._ask("job.cancel_cause")
+
+    def rename(self, earlier: str, name: str) -> None:
+        """Says that the step, sleep or child `name` was called `earlier` before. A task that has a checkpoint with the
+        earlier name goes on with that, and `token_of` stays the same. Call it before both, and keep it while tasks
+        with the earlier name are unfinished.
+
+        Errors: `InvalidError` if this run has used `name` already.
+        """
+        self._ask("job.rename", earlier, name)
 
     def __iter__(self) -> Iterator[V]:
         """Yields the messages of a resident, until it ends: see `receive`."""
@@ -6277,7 +6414,7 @@ class Job(Held[V]):
         if (retry_after, retry_after_max, retry_if) != (None, None, None):
             self._local("job.set_backoff", name, retries, retry_after, retry_after_max)
         Once(self, name, run, form, retries, timeout, retry_if).in_thread()
-        return form.decode(self._stored(name))
+        return read_stored(self, name, form.decode, self._stored(name))
 
     # The job of a child process passes these on to its worker.
     def _checkpoint(self, operation: str, *args: object) -> Any:
@@ -6286,7 +6423,7 @@ class Job(Held[V]):
     def _join_called(self, name: str, type: object, timeout: object) -> Any:
         with ThreadWait(self, name):
             found = do(self._ask, "job.join_called", name, [timeout])
-        return form_of(self._codec, name, type).result(found)
+        return read_stored(self, name, form_of(self._codec, name, type).result, found)
 
     def _check_timeout(self, timeout: object) -> None:
         self._ask("job.check_timeout", [timeout])
