@@ -177,12 +177,14 @@ func codedAsJSON[V any](object anyCoded) coded[V] {
 }
 
 // of is the codec for one operation, which its errors name.
-func (c coded[T]) of(operation string) coder[T] { return coder[T]{c.codec, operation, c.name(), c.handle} }
+func (c coded[T]) of(operation string) coder[T] {
+	return coder[T]{c.codec, operation, c.name(), c.handle}
+}
 
 type coder[T any] struct {
 	codec             Codec[T]
 	operation, object string
-	handle *handle
+	handle            *handle
 }
 
 func (c coder[T]) Encode(value T) ([]byte, error) {

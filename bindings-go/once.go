@@ -15,7 +15,7 @@ import (
 // your own. Use struct{} for a function without a result.
 //
 // If the handler fails with an error of run, the next attempt calls run again. If it goes on, later runs get a copy of the
-// error, with its text and its exported fields. Test that with [errors.Is] and [errors.As], not with == or a type switch.
+// error, with its text and its simple fields. Test that with [errors.Is] and [errors.As], not with == or a type switch.
 //
 // Errors: those of run; [ErrInvalid] if its result cannot be stored: then it
 // is not; [ErrSuspended] and [ErrFenced] if this run is over: pass these on. Consistency: if the worker dies before the

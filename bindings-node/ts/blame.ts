@@ -41,7 +41,9 @@ export function blame(job: Handle, failure: unknown): void {
 }
 
 function isOnlyCancel(error: unknown): boolean {
-  return error instanceof AggregateError ? error.errors.every(isOnlyCancel) : error instanceof TaskCancelledError;
+  return error instanceof AggregateError
+    ? error.errors.every(isOnlyCancel)
+    : error instanceof TaskCancelledError;
 }
 
 function causesOf(error: unknown): unknown[] {

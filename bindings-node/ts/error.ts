@@ -61,7 +61,8 @@ function describe([, message, operation, object, maybeApplied]: Failure): string
 export function thrown(failure: Failure): Error {
   // Outside of a workflow, a cancel also has the kind of a conflict, and that comes first.
   const kinds = failure[0].split(" ") as [ErrorKind, ...ErrorKind[]];
-  if (kinds.includes("task_cancelled")) return new TaskCancelledError([kinds[0], ...failure.slice(1)] as Failure);
+  if (kinds.includes("task_cancelled"))
+    return new TaskCancelledError([kinds[0], ...failure.slice(1)] as Failure);
   const misuse = failure[6];
   if (misuse === undefined) return new PonosError(failure);
   return new (misuse === "type" ? TypeError : RangeError)(describe(failure));

@@ -229,7 +229,10 @@ export abstract class Handled extends Held<unknown> {
       if (given instanceof Job && cannotRead(asHandled(given), error)) given.decline(described(error));
       // A handler that was stopped may fail. An exception of `onError` is printed, and the other handlers continue.
       const told = async () =>
-        stop.signal.aborted || isSuspension(error) || passesCancelOn(given, error) || this.#onError(error, given as never);
+        stop.signal.aborted ||
+        isSuspension(error) ||
+        passesCancelOn(given, error) ||
+        this.#onError(error, given as never);
       inContextOfFailure(given, told).catch((fault) => print("onError", fault));
     }
     if (this.#running.delete(number)) this.#end(end);

@@ -10,8 +10,8 @@ import { described } from "./failure.js";
 import type { Handle } from "./handle.js";
 import type { Content } from "./packed.js";
 import { call, read } from "./queue.js";
-import { readStored } from "./unreadable.js";
 import { restoreError, storeError } from "./stored_error.js";
+import { readStored } from "./unreadable.js";
 
 /** A longer timer of Node fires at once. */
 const MAX_TIMER_MS = 2 ** 31 - 1;

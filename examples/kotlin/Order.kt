@@ -13,6 +13,7 @@ import kotlinx.coroutines.runBlocking
 import kotlinx.serialization.Serializable
 import kotlinx.serialization.json.JsonElement
 import ponos.Codec
+import ponos.KindOptions
 import ponos.Ponos
 import ponos.PonosJob
 import ponos.PonosMap
@@ -66,7 +67,7 @@ suspend fun order(job: PonosJob<Order>, stock: PonosMap<Long>): Outcome {
 suspend fun main(arguments: Array<String>): Unit = Ponos.open(arguments.getOrElse(1) { "memory://" }).use { client ->
     val pool = client.pool("orders", Codec.json<JsonElement>(), scope = "shop")
     val stock = client.map("stock", Codec.json<Long>(), scope = "shop")
-    val worker = pool.work {
+    val worker = pool.work(defaults = mapOf(ordering.name to KindOptions(workflow = true))) {
         on(ordering) { job -> order(job, stock) }
         on(labeling) { job -> "label ${job.payload.box}" }
     }

@@ -33,7 +33,10 @@ async function order(job) {
   return { status: "shipped", labels };
 }
 
-const worker = await pool.work({ order, label: (job) => `label ${job.payload.box}` });
+const worker = await pool.work(
+  { order, label: (job) => `label ${job.payload.box}` },
+  { defaults: { order: { workflow: true } } },
+);
 if (mode === "work") {
   const stopped = once(process, "SIGTERM");
   console.log("ready");

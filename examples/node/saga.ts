@@ -1,6 +1,6 @@
 // A trip is cancelled while it waits for its payment, and undoes its bookings. The argument is a URL.
 
-import { type Job, json, open, PonosError } from "@ponos/ponos";
+import { type Job, json, open } from "@ponos/ponos";
 
 const knownKeys = new Set<string>();
 
@@ -24,16 +24,14 @@ async function trip(job: Job<string[]>): Promise<void> {
     await job.wait("payment");
   } catch (error) {
     // A cancel, an expiry, or a step that has failed for good.
-    if (error instanceof PonosError && error.kind === "conflict") {
-      for (const part of begun.reverse()) await send(`release the ${part}`);
-    }
+    for (const part of begun.reverse()) await send(`release the ${part}`);
     throw error;
   }
 }
 
 const client = await open(process.argv[2] ?? "memory://");
 const pool = await client.pool("trips", { codec: json<string[]>() });
-const worker = await pool.work({ trip }, { defaults: { trip: { compensates: true } } });
+const worker = await pool.work({ trip }, { defaults: { trip: { workflow: true } } });
 
 const task = await pool.enqueue("trip", ["flight", "hotel"]);
 console.log(await task.nextProgress(""));

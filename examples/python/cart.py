@@ -33,7 +33,7 @@ async def cart(job: ponos.Job[str]) -> str:
 async def main() -> None:
     async with ponos.open(sys.argv[1] if len(sys.argv) > 1 else "memory://") as client:
         pool = await client.pool("carts", codec=ponos.json)
-        async with pool.work({"cart": cart}):
+        async with pool.work({"cart": cart}, defaults={"cart": {"workflow": True}}):
             # This starts a cart only if Ann has none.
             task = await pool.enqueue_and_notify("cart", "ann", "changes", Change({"pen": 2}), task_id="ann")
             print("with ink:", await task.ask("changes", Change({"ink": 1}), ANSWER_WITHIN, type=int))

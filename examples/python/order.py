@@ -77,7 +77,8 @@ async def main(url: str, only_works: bool = False) -> None:
         shop = client.scope("shop")
         orders = await shop.pool("orders", codec=ponos.json)
         stock = await shop.map("stock", codec=ponos.json)
-        async with orders.work({"order": partial(order, stock), "label": label}):
+        handlers: dict[str, Any] = {"order": partial(order, stock), "label": label}
+        async with orders.work(handlers, defaults={"order": {"workflow": True}}):
             if only_works:
                 await until_terminated()
             else:

@@ -17,10 +17,10 @@ async def agency(request: str, idempotency_key: str) -> None:
         print(request)
 
 
-@app.task(compensates=True)
+@app.workflow(retries=5)
 async def trip(job: ponos.Job[object], parts: list[str]) -> None:
     async def send(request: str) -> None:
-        await job.once(request, lambda: agency(request, job.token_of(request)), retries=5)
+        await job.once(request, lambda: agency(request, job.token_of(request)))
 
     begun: list[str] = []
     try:
@@ -29,7 +29,7 @@ async def trip(job: ponos.Job[object], parts: list[str]) -> None:
             await send(f"book the {part}")
         await job.progress("waiting for the payment")
         await job.wait("payment")
-    except ponos.ConflictError:  # a cancel, an expiry, or a step that has failed for good
+    except Exception:  # a cancel, an expiry, or a step that has failed for good
         for part in reversed(begun):
             await send(f"release the {part}")
         raise

@@ -48,7 +48,10 @@ internal class CallErrors(private val job: Handle) {
 }
 
 private fun isCancel(error: Throwable): Boolean = error is PonosException.TaskCancelled ||
-    (error is PonosException.Conflict && generateSequence(error.cause) { it.cause }.take(2).any { it is PonosException.TaskCancelled })
+    (
+        error is PonosException.Conflict &&
+            generateSequence(error.cause) { it.cause }.take(2).any { it is PonosException.TaskCancelled }
+        )
 
 /** Decodes the value of a checkpoint. If that fails, a workflow stops: any way on would be another one than before. */
 internal inline fun <R> Handle.readStored(name: String, decode: () -> R): R = try {

@@ -1,4 +1,5 @@
 import ponos.Codec
+import ponos.KindOptions
 import ponos.Ponos
 import ponos.PonosJob
 import ponos.once
@@ -19,7 +20,7 @@ suspend fun order(job: PonosJob<String>): String {
 
 suspend fun main() = Ponos.open("memory://").use { client ->
     val pool = client.pool("orders", Codec.json<String>())
-    pool.work { on("order") { job -> order(job) } }.use {
+    pool.work(defaults = mapOf("order" to KindOptions(workflow = true))) { on("order") { job -> order(job) } }.use {
         val task = pool.enqueue("order", "a pen", taskId = "order-7")
         pool.task(task.id).signal("approval", "ann") // from any process
         println(task.result())

@@ -43,7 +43,7 @@ func main() {
 	defer client.Close()
 	pool, err := ponos.PoolOf(ctx, client, "orders", ponos.JSON[string]())
 	check(err)
-	worker, err := pool.Work(ctx, map[string]ponos.TaskHandler[string]{"order": order})
+	worker, err := pool.Work(ctx, map[string]ponos.TaskHandler[string]{"order": order}, ponos.Defaults("order", ponos.Workflow()))
 	check(err)
 	defer worker.Close()
 

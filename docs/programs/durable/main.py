@@ -20,7 +20,7 @@ async def order(job: ponos.Job[str]) -> str:
 async def main() -> None:
     async with ponos.open("memory://") as client:
         pool = await client.pool("orders", codec=ponos.json)
-        async with pool.work({"order": order}):
+        async with pool.work({"order": order}, defaults={"order": {"workflow": True}}):
             task = await pool.enqueue("order", "a pen", task_id="order-7")
             await pool.task(task.id).signal("approval", "ann")  # from any process
             print(await task.result())

@@ -16,7 +16,7 @@ async function order(job: Job<string>): Promise<string> {
 
 const client = await open("memory://");
 const pool = await client.pool("orders", { codec: json<string>() });
-const worker = await pool.work({ order });
+const worker = await pool.work({ order }, { defaults: { order: { workflow: true } } });
 
 const task = await pool.enqueue("order", "a pen", { taskId: "order-7" });
 await pool.task(task.id).signal("approval", "ann"); // from any process

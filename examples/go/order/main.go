@@ -113,7 +113,7 @@ func main() {
 	worker := must(pool.Work(ctx, map[string]ponos.TaskHandler[any]{
 		ordering.Name: ordering.Handler(shop{stock}.order),
 		labeling.Name: labeling.Handler(label),
-	}))
+	}, ponos.Defaults(ordering.Name, ponos.Workflow())))
 	defer worker.Close()
 	if onlyWorks {
 		fmt.Println("ready")

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use ponos::pool::{Handlers, Job, TaskOptions};
+use ponos::pool::{Handlers, Job, KindOptions, TaskOptions};
 use ponos::{Bytes, Codec, Json, Map, MapOptions, Ponos, PoolOptions, Result};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -75,7 +75,7 @@ async fn main() -> Result<()> {
     let stock = shop.map_with("stock", MapOptions::default().codec("json")).await?;
     let pool = shop.pool_with("orders", PoolOptions::default().codec("json")).await?;
     let handlers = Handlers::new().on("order", move |job| order(job, stock.clone())).on("label", label);
-    let worker = pool.work(handlers).await?;
+    let worker = pool.work(handlers.defaults("order", KindOptions::default().workflow())).await?;
     if std::env::args().nth(1).as_deref() == Some("work") {
         println!("ready");
         worker.ended().await;
