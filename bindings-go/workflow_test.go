@@ -89,3 +89,55 @@ func TestAHandlerAnswersTypedMessagesUntilItCompensates(t *testing.T) {
 	equal(t, ok(task.Info(ctx)).State, TaskCancelled)
 	equal(t, undone.Load(), "cancelled")
 }
+
+func TestACancelHasItsOwnKindAndCountsOnlyAlone(t *testing.T) {
+	quiet(t)
+	for _, each := range []struct {
+		option     TaskOption
+		other      error
+		isConflict bool
+		state      TaskState
+	}{
+		{Workflow(), nil, false, TaskCancelled},
+		{Compensates(), nil, true, TaskCancelled},
+		{Compensates(), errors.New("no refund"), true, TaskDead},
+	} {
+		ctx := background(t, time.Minute)
+		pool := ok(PoolOf(ctx, open(t), "p", JSON[int]()))
+		begun, caught := make(chan struct{}, 9), make(chan error, 9)
+		order := func(ctx context.Context, job *Job[int]) (int, error) {
+			begun <- struct{}{}
+			err := job.Sleep(ctx, "nap", time.Hour)
+			if errors.Is(err, ErrTaskCancelled) {
+				caught <- err
+			}
+			return 0, fmt.Errorf("the order has ended: %w", errors.Join(err, each.other))
+		}
+		ok(pool.Work(ctx, map[string]TaskHandler[int]{"order": order}, Defaults("order", each.option, Retries(0))))
+		task := ok(pool.Enqueue(ctx, "order", 0))
+		<-begun
+		equal(t, task.Cancel(ctx), nil)
+		task.Result(ctx)
+		equal(t, ok(task.Info(ctx)).State, each.state)
+		equal(t, errors.Is(<-caught, ErrConflict), each.isConflict)
+	}
+}
+
+func TestAWorkflowStopsAtAValueThatItCannotDecode(t *testing.T) {
+	quiet(t)
+	ctx := background(t, time.Minute)
+	pool := ok(PoolOf(ctx, open(t), "p", JSON[int]()))
+	ended := make(chan error, 9)
+	order := func(ctx context.Context, job *Job[int]) (int, error) {
+		_, _, err := Wait[int](ctx, job, "cents", Forever)
+		ended <- err
+		return 0, err
+	}
+	task := ok(pool.Enqueue(ctx, "order", 0))
+	equal(t, Signal(ctx, task, "cents", "five"), nil)
+	ok(pool.Work(ctx, map[string]TaskHandler[int]{"order": order}, Defaults("order", Workflow())))
+	equal(t, errors.Is(<-ended, ErrSuspended), true)
+	for ok(task.Info(ctx)).State != TaskDiverged {
+		time.Sleep(10 * time.Millisecond)
+	}
+}

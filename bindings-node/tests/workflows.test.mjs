@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { json, open, text, typedJson } from "@ponos/ponos";
+import { json, open, TaskCancelledError, text, typedJson } from "@ponos/ponos";
 
 const LIMIT = { timeout: 120_000 };
 const HOUR_MS = 3_600_000;
@@ -66,3 +66,56 @@ test("a handler answers typed messages until it compensates", LIMIT, async (cont
   const { state, failures } = await task.info();
   assert.deepEqual([state, failures, undone], ["cancelled", 0, ["cancelled", "middleware"]]);
 });
+
+async function reaches(task, ...states) {
+  for (;;) {
+    const info = await task.info();
+    if (states.includes(info.state)) return info;
+    await new Promise((go) => setTimeout(go, 10));
+  }
+}
+
+for (const [option, kind, others, state] of [
+  ["workflow", "task_cancelled", [], "cancelled"],
+  ["compensates", "conflict", [], "cancelled"],
+  ["compensates", "conflict", [new Refused(503)], "dead"],
+]) {
+  test(
+    `with ${option}, a cancel has its own class, and ends the task as ${state}`,
+    LIMIT,
+    async (context) => {
+      const pool = await replaying(context, json());
+      let caught;
+      const order = async (job) => {
+        caught = await job.wait("payment").catch((error) => error);
+        throw new AggregateError([caught, ...others]);
+      };
+      await pool.work({ order }, { defaults: { order: { [option]: true, retries: 0 } }, onError() {} });
+      const task = await pool.enqueue("order", null);
+      await reaches(task, "waiting");
+      await task.cancel();
+      assert.equal((await reaches(task, "cancelled", "dead")).state, state);
+      assert.ok(caught instanceof TaskCancelledError);
+      assert.equal(caught.kind, kind);
+    },
+  );
+}
+
+test(
+  "a workflow catches the class of a step's error, and stops at an unreadable value",
+  LIMIT,
+  async (context) => {
+    const pool = await replaying(context, json());
+    const seen = new Set();
+    const order = async (job) => {
+      const error = await job.once("charge", () => Promise.reject(new Refused(402))).catch((error) => error);
+      seen.add(error instanceof Refused && error.status);
+      await job.wait("receipt").catch(() => seen.add("caught"));
+    };
+    await pool.work({ order }, { defaults: { order: { workflow: true, retries: 0 } } });
+    const task = await pool.enqueue("order", null);
+    await task.signal("receipt", "no JSON", { codec: text() });
+    assert.equal((await reaches(task, "diverged", "done")).state, "diverged");
+    assert.deepEqual([...seen], [402]);
+  },
+);

@@ -1,0 +1,171 @@
+"""What Python adds to a declared workflow: classes of errors, types of stored values, and the check of replays."""
+
+import asyncio
+import uuid
+from dataclasses import dataclass
+
+import ponos
+import pytest
+from ponos_testing.waiting import HANG_SECONDS
+
+WORKFLOW = {"order": {"workflow": True, "retries": 1, "retry_after": 0.001}}
+
+
+class DeclinedError(Exception):
+    def __init__(self, code):
+        super().__init__(f"declined: {code}")
+        self.code = code
+
+
+@dataclass
+class Receipt:
+    cents: int
+
+
+def run(story, query=""):
+    async def main():
+        async with ponos.open(f"memory://{uuid.uuid4().hex}{query}") as client:
+            return await story(client, await client.pool("orders", codec=ponos.json))
+
+    return asyncio.run(asyncio.wait_for(main(), HANG_SECONDS))
+
+
+async def reaches(task, *states):
+    while (info := await task.info()).state not in states:
+        await asyncio.sleep(0.01)
+    return info
+
+
+def test_the_first_run_gets_the_copy_of_an_error_with_its_class():
+    raised, caught = [], []
+
+    def charge():
+        raised.append(DeclinedError("lost_card"))
+        raise raised[-1]
+
+    async def order(job):
+        try:
+            await job.once("charge", charge)
+        except DeclinedError as error:
+            caught.append(error)
+            await job.once("apologise", lambda: None)
+            raise
+
+    async def story(_, pool):
+        async with pool.work({"order": order}, defaults=WORKFLOW):
+            return await reaches(await pool.enqueue("order", None), "dead")
+
+    assert run(story, "?replay=always").failures == 1
+    assert len(raised) == 2
+    assert len(caught) > 1 and {error.code for error in caught} == {"lost_card"}
+    assert not any(error is each for error in caught for each in raised)
+
+
+@pytest.mark.parametrize(
+    ("option", "is_conflict", "other_errors", "state"),
+    [
+        ("workflow", False, [], "cancelled"),
+        ("compensates", True, [], "cancelled"),
+        ("workflow", False, [OSError("no refund")], "dead"),
+        ("compensates", True, [OSError("no refund")], "dead"),
+    ],
+)
+def test_a_cancel_has_its_own_class_and_counts_only_alone(option, is_conflict, other_errors, state):
+    caught = []
+
+    async def order(job):
+        try:
+            await job.wait("payment")
+        except ponos.TaskCancelledError as cancel:
+            caught.append(cancel)
+            if other_errors:
+                raise other_errors[0] from cancel
+            raise
+
+    async def story(_, pool):
+        async with pool.work({"order": order}, defaults={"order": {option: True, "retries": 0}}):
+            task = await pool.enqueue("order", None)
+            await reaches(task, "waiting")
+            await task.cancel()
+            return await reaches(task, "cancelled", "dead")
+
+    assert run(story, "?replay=always").state == state
+    assert isinstance(caught[0], ponos.ConflictError) == is_conflict
+    assert caught[0].kind == ("conflict" if is_conflict else "task_cancelled")
+
+
+def test_a_value_that_cannot_be_decoded_stops_the_task_and_no_except_sees_it():
+    effects = []
+
+    async def order(job):
+        try:
+            await job.wait("receipt", type=Receipt)
+        except Exception:
+            await job.once("refund", lambda: effects.append("refund"))
+            raise
+
+    async def story(_, pool):
+        async with pool.work({"order": order}, defaults=WORKFLOW):
+            task = await pool.enqueue("order", None)
+            await task.signal("receipt", {"euros": 5})
+            return await reaches(task, "diverged", "dead")
+
+    info = run(story)
+    assert (info.state, effects) == ("diverged", [])
+    assert 'cannot read the stored value of "receipt"' in info.error
+
+
+def test_again_ends_the_run_of_an_apps_workflow():
+    app = ponos.App(f"memory://{uuid.uuid4().hex}", "orders")
+    effects = []
+
+    @app.workflow
+    async def count(job: ponos.Job[int]) -> None:
+        if job.payload < 2:
+            job.again(job.payload + 1)
+        await job.once("report", lambda: effects.append(job.payload))
+
+    async def story():
+        async with app.work():
+            await (await (await app.open()).pool.enqueue("count", 0)).result(timeout=HANG_SECONDS)
+        await app.close()
+
+    asyncio.run(story())
+    assert effects == [2]
+
+
+@pytest.mark.tier("ci")
+def test_new_code_is_checked_on_exported_tasks_without_effects(tmp_path):
+    effects = []
+
+    def code(first_step):
+        async def order(job):
+            await job.once(first_step if job.payload == "edited" else "charge", lambda: effects.append(1))
+            await job.wait("packed")
+            await job.once("ship", lambda: effects.append(2))
+
+        return {"order": order}
+
+    async def export(client, pool):
+        async with pool.work(code("charge"), defaults=WORKFLOW):
+            tasks = [await pool.enqueue("order", payload) for payload in ("edited", "same", "packed")]
+            for task in tasks:
+                await reaches(task, "waiting")
+        await tasks[2].signal("packed", True)
+        await client.export_scope("orders", tmp_path / "orders.ponos")
+        return tasks[0].id
+
+    async def check():
+        async with ponos.open(f"memory://{uuid.uuid4().hex}?replay=check") as client:
+            await client.import_scope("orders", tmp_path / "orders.ponos")
+            pool = await client.pool("orders", codec=ponos.json)
+            with pytest.raises(ponos.InvalidError, match="only workflows"):
+                await pool.work(code("charge v2"))
+            async with pool.work(code("charge v2"), defaults=WORKFLOW):
+                return await pool.check_replays()
+
+    edited = run(export)
+    [diverged] = asyncio.run(asyncio.wait_for(check(), HANG_SECONDS))
+    assert diverged.id == edited
+    assert '"charge v2"' in diverged.error
+    assert effects == [1, 1, 1]
