@@ -85,6 +85,13 @@ impl Job {
         Ok(())
     }
 
+    /// Reports that the handler fails because its process has died.
+    #[doc(hidden)]
+    pub fn note_lost_process(&self) -> Result<()> {
+        self.0.job()?.note_lost_process();
+        Ok(())
+    }
+
     /// Reports that a stored value cannot be decoded. A workflow stops, and this fails with `Suspended`.
     #[doc(hidden)]
     pub fn note_unreadable(&self, reason: String, name: Option<String>) -> Result<()> {

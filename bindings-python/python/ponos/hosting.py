@@ -56,6 +56,7 @@ __all__ = [
     "lease_end",
     "lender",
     "log_failure",
+    "note_lost_process",
     "passing_results",
     "run_in_own_loop",
     "runner_of",
@@ -142,3 +143,8 @@ async def as_handler(work: Awaitable[Any]) -> Any:
     except BaseException:
         keep_failure_context()
         raise
+
+
+def note_lost_process(job: Any) -> None:
+    """The handler fails because its process has died. So even a workflow is retried."""
+    job._ask("job.note_lost_process")

@@ -8,7 +8,7 @@ use crate::times;
 /// How many tasks one step of a search looks at. Between steps it shows progress, and can be stopped.
 const STEP: usize = 2_000;
 
-const STATES: [TaskState; 9] = [
+const STATES: [TaskState; 10] = [
     TaskState::Queued,
     TaskState::Delayed,
     TaskState::Running,

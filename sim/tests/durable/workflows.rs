@@ -329,3 +329,23 @@ fn a_workflow_recalls_only_what_this_run_has_remembered() {
         Ok(())
     });
 }
+
+#[test]
+fn the_steps_before_a_failed_one_are_required_after_a_retry() {
+    async fn failing(job: Job, world: World) -> Result<()> {
+        world.step(&job, "charge").await?;
+        world.step(&job, "bad label").await.map(drop)
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let worker = world.deploy(&pool, failing).await?;
+        let task = pool.enqueue("order", "").await?;
+        task.result().await.unwrap_err();
+        task.resume(None).await?;
+        task.result().await.unwrap_err();
+        worker.close().await;
+        let _worker = world.deploy(&pool, renamed_code).await?;
+        task.resume(None).await?;
+        assert_diverges(&task, ["\"charge v2\"", "\"charge\""]).await
+    });
+}

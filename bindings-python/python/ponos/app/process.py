@@ -147,6 +147,8 @@ class Process:
                 return result  # type: ignore[no-any-return]
             case None:
                 await self.kill()
+                if self._job is not None:
+                    hosting.note_lost_process(self._job)
                 raise ProcessDied(f"its process {self.end}")
         return None
 

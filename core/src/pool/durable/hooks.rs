@@ -1,6 +1,7 @@
 //! The points at which a worker hands a run to durable functions.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use ponos_model::error::Result;
 use ponos_model::handler::call::{CancelLevel, Interrupt};
@@ -73,12 +74,13 @@ impl DurableHooks for Run {
     }
 
     async fn outcome_of_handler(&self, runner: &Runner, ended: Result<Done, String>) -> Outcome {
+        // A handler also fails when its event loop or its process ends, or its time is over. If the error is its own, the next run has it again.
+        let is_undisturbed =
+            self.call.status().level.is_none() && !self.durable.has_lost_process.load(Ordering::Relaxed);
         let action = match &ended {
             Ok(Done::Back(_)) => None,
             Ok(_) => Some("ends"),
-            Err(_) => {
-                self.call.status().level.is_none_or(|level| level == CancelLevel::Draining).then_some("fails")
-            }
+            Err(_) => is_undisturbed.then_some("fails"),
         };
         if action.is_some_and(|action| runner.diverges_by(self, action)) {
             return Outcome::Postponed(0);
@@ -89,8 +91,9 @@ impl DurableHooks for Run {
         if let Some(outcome) = runner.outcome_of_compensation(self, &ended) {
             return outcome;
         }
-        let outcome =
-            runner.outcome(self, ended, |error| runner.is_workflow(self) || self.journal().is_final(error));
+        let outcome = runner.outcome(self, ended, |error| {
+            (is_undisturbed && runner.is_workflow(self)) || self.journal().is_final(error)
+        });
         runner.with_late_updates(self, outcome).await
     }
 

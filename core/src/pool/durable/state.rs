@@ -54,6 +54,8 @@ pub(crate) struct RunState {
     pub(super) carried: Mutex<CarriedState>,
     /// Whether the handler has asked for a token, or has started a child.
     pub(super) has_used_token: AtomicBool,
+    /// Whether the process of its handler has died, while the worker lives.
+    pub(super) has_lost_process: AtomicBool,
     pub(super) names: Mutex<Names>,
 }
 

@@ -2,6 +2,8 @@
 //!
 //! A diverged task is stored as a waiting one with a failing step. So it takes signals, and release 0.4.0 can read it.
 
+use std::sync::atomic::Ordering;
+
 use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Result, excerpt, quoted};
@@ -77,6 +79,12 @@ impl Job {
     pub(super) fn diverge_at(&self, action: &str) {
         let difference = self.run.journal().describe_divergence(action);
         self.run.diverge(difference);
+    }
+
+    /// Reports that the handler fails because its process has died. That ends no workflow.
+    #[doc(hidden)]
+    pub fn note_lost_process(&self) {
+        self.run.durable.has_lost_process.store(true, Ordering::Relaxed);
     }
 
     /// Reports that a stored value cannot be decoded. A workflow stops, and this fails with `Suspended`. Any other handler goes on.

@@ -29,6 +29,8 @@ impl Job {
     ) -> Result<T> {
         let name = SmolStr::from_iter([subject, REFUSAL_SUFFIX]);
         if self.run.journal().replay.has_recorded(&name) {
+            // The ends of other branches may wait for the beginning of this call.
+            self.run.journal().replay.note_call(subject);
             let (open, recorded) = self.open_call(&name).await?;
             let recorded = recorded.unwrap_or_default();
             open.end_in_order(recorded.clone()).await?;

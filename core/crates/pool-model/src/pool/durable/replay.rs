@@ -148,7 +148,7 @@ impl Replay {
             }
         }
         // What came behind a forgotten call may depend on its new outcome, which comes last.
-        let mut has_forgotten = false;
+        let mut first_forgotten = None;
         let mut previous = 0;
         for (number, delivery) in deliveries {
             let is_retried =
@@ -156,16 +156,18 @@ impl Replay {
             let began = checkpoints.get(&delivery.checkpoint_name()).map(|stored| stored.checkpoint.began);
             let is_forgotten = !is_retried && began != Some(delivery.checkpoint_began);
             let is_passed_over = passed_over.iter().any(|range| range.contains(&number));
-            has_forgotten |= !is_passed_over && (is_forgotten || number != previous + 1);
+            if !is_passed_over && (is_forgotten || number != previous + 1) {
+                first_forgotten.get_or_insert(previous + 1);
+            }
             previous = number;
             if !is_retried && !is_forgotten {
-                replay.expect(delivery, is_passed_over || has_forgotten);
+                replay.expect(delivery, is_passed_over || first_forgotten.is_some());
             }
         }
         replay.last_number = previous;
         replay.events = events;
-        if has_forgotten {
-            replay.leave_recorded_path(checkpoints);
+        if let Some(start) = first_forgotten {
+            replay.log_repair(start, checkpoints);
         }
         for (name, Stored { checkpoint, .. }) in checkpoints {
             if !replay.recorded.contains_key(name) && may_be_awaited(checkpoint) {
@@ -175,12 +177,17 @@ impl Replay {
         replay
     }
 
-    /// Notes that an operator has changed the path. No run has to make the calls of earlier ones any more.
+    /// No run has to make the calls of earlier ones any more.
     pub(super) fn leave_recorded_path(&mut self, checkpoints: &BTreeMap<SmolStr, Stored>) {
-        let newest = checkpoints.values().map(|stored| stored.checkpoint.began).max();
-        self.events.push(Event::PassedOver(DeliveryRange { start: 1, end: self.last_number + 1 }));
-        self.events.extend(newest.map(|time| Marker::Repaired(time).event()));
+        self.log_repair(1, checkpoints);
         self.require_nothing();
+    }
+
+    /// Notes that an operator has changed the path from the delivery with this number on. The calls before it are still required.
+    fn log_repair(&mut self, start: u64, checkpoints: &BTreeMap<SmolStr, Stored>) {
+        let newest = checkpoints.values().map(|stored| stored.checkpoint.began).max();
+        self.events.push(Event::PassedOver(DeliveryRange { start, end: self.last_number + 1 }));
+        self.events.extend(newest.map(|time| Marker::Repaired(time).event()));
     }
 
     fn expect(&mut self, delivery: Delivery, is_optional: bool) {

@@ -64,15 +64,17 @@ impl Journal {
             }
         }
         self.path.open.take_if(|open| self.checkpoints.contains_key(&open.name));
-        if self
-            .path
-            .open
-            .as_ref()
-            .is_some_and(|open| self.checkpoints.contains_key(&acceptance_name(&open.name)))
-        {
+        if self.is_accepted() {
             self.replay.leave_recorded_path(&self.checkpoints);
             self.unreached = BTreeSet::new();
         }
+    }
+
+    fn is_accepted(&self) -> bool {
+        self.path
+            .open
+            .as_ref()
+            .is_some_and(|open| self.checkpoints.contains_key(&acceptance_name(&open.name)))
     }
 
     /// Whether an operator has ever changed its path.
@@ -108,7 +110,9 @@ impl Journal {
     /// Ends a run that has diverged. Only that fact is logged, because its other events may belong to the wrong path.
     pub fn diverge(&mut self, now: u64) -> OpenDivergence {
         self.replay.discard_unstored();
-        if self.path.open.is_none() {
+        // An acceptance counts for one run, and not for whatever code comes later.
+        if self.path.open.is_none() || self.is_accepted() {
+            self.path.open = None;
             self.path.count += 1;
             self.replay.log(Marker::Diverged(now).event());
         }
