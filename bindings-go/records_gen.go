@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "e2f8974dd8d6f353"
+var schema = "3ce95dcdfaa9867c"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string

@@ -829,6 +829,12 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "job.blame_cancel" => {
             &Operation { name: "job.blame_cancel", writes: false, local: true, begin: job_blame_cancel }
         }
+        "job.note_lost_process" => &Operation {
+            name: "job.note_lost_process",
+            writes: false,
+            local: true,
+            begin: job_note_lost_process,
+        },
         "job.note_unreadable" => {
             &Operation { name: "job.note_unreadable", writes: false, local: true, begin: job_note_unreadable }
         }
@@ -3056,6 +3062,11 @@ fn job_blame_cancel(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let is_only = args.take("the is_only")?;
     Ok(Begun::Ready(on.blame_cancel(is_only)?.into()))
+}
+
+fn job_note_lost_process(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.note_lost_process()?.into()))
 }
 
 fn job_note_unreadable(on: &Object, args: &mut Args) -> Result<Begun> {

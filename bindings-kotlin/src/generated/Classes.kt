@@ -8260,6 +8260,11 @@ public class PonosJob<T : Any> internal constructor(
         handle.now("job.blame_cancel", isOnly)
     }
 
+    /** Reports that the handler fails because its process has died. */
+    internal fun noteLostProcess() {
+        handle.now("job.note_lost_process")
+    }
+
     /**
      * Reports that a stored value cannot be decoded. A workflow stops, and this fails with
      * [PonosException.Suspended].

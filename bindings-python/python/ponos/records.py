@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "e2f8974dd8d6f353"
+SCHEMA = "3ce95dcdfaa9867c"
 
 
 class Announcement(Data, Generic[V]):
