@@ -47,24 +47,25 @@ class WorkflowTest {
     }
 
     @Test
-    fun `a workflow catches the class of a step's error, and stops at an unreadable value`() = story(replaying) { client ->
-        val pool = client.pool("p", Codec.json<JsonElement>())
-        val statuses = ConcurrentLinkedQueue<Int>()
-        pool.work(defaults = mapOf(kind.name to KindOptions(workflow = true, retries = 0))) {
-            on(kind) { job ->
-                try {
-                    job.once<Int>("charge") { throw StatusException(402) }
-                } catch (declined: StatusException) {
-                    statuses.add(declined.status)
+    fun `a workflow catches the class of a step's error, and stops at an unreadable value`() =
+        story(replaying) { client ->
+            val pool = client.pool("p", Codec.json<JsonElement>())
+            val statuses = ConcurrentLinkedQueue<Int>()
+            pool.work(defaults = mapOf(kind.name to KindOptions(workflow = true, retries = 0))) {
+                on(kind) { job ->
+                    try {
+                        job.once<Int>("charge") { throw StatusException(402) }
+                    } catch (declined: StatusException) {
+                        statuses.add(declined.status)
+                    }
+                    job.wait<Int>("cents") ?: 0
                 }
-                job.wait<Int>("cents") ?: 0
             }
+            val task = pool.enqueue(kind, "")
+            task.signal("cents", "five")
+            while (task.info().state != TaskState.DIVERGED) delay(10.milliseconds)
+            assertEquals(setOf(402), statuses.toSet())
         }
-        val task = pool.enqueue(kind, "")
-        task.signal("cents", "five")
-        while (task.info().state != TaskState.DIVERGED) delay(10.milliseconds)
-        assertEquals(setOf(402), statuses.toSet())
-    }
 
     @Test
     fun `a handler answers typed messages until it compensates`() = story(replaying) { client ->
