@@ -241,7 +241,7 @@ func (c coder[T]) fault(verb string, cause error) error {
 		return nil
 	}
 	message := "the codec " + c.codec.Name() + " cannot " + verb + " the value: " + cause.Error()
-	return &Error{ErrInvalid, c.operation, c.object, message, false, cause}
+	return &Error{Kind: ErrInvalid, Operation: c.operation, Object: c.object, Message: message, cause: cause}
 }
 
 // convert encodes or decodes each item.

@@ -73,7 +73,7 @@ func readError(a *answer) *Error {
 
 // contextError is the error of a call whose context is done.
 func contextError(ctx context.Context, operation, object string, maybeApplied bool) *Error {
-	e := &Error{ErrCanceled, operation, object, "the context is canceled", maybeApplied, ctx.Err()}
+	e := &Error{Kind: ErrCanceled, Operation: operation, Object: object, Message: "the context is canceled", MaybeApplied: maybeApplied, cause: ctx.Err()}
 	if errors.Is(e.cause, context.DeadlineExceeded) {
 		e.Kind, e.Message = ErrTimeout, "the context's deadline passed"
 	}

@@ -23,7 +23,7 @@ func suspension(job *handle) *Error {
 func interrupted(ctx context.Context, on *handle, op string, maybeApplied bool) error {
 	if strings.HasPrefix(op, "job.") {
 		if suspended := suspension(on); suspended != nil {
-			return &Error{ErrSuspended, op, on.named, suspended.Message, maybeApplied, ctx.Err()}
+			return &Error{Kind: ErrSuspended, Operation: op, Object: on.named, Message: suspended.Message, MaybeApplied: maybeApplied, cause: ctx.Err()}
 		}
 	}
 	return contextError(ctx, op, on.named, maybeApplied)

@@ -10,6 +10,7 @@ test("require gives the same classes and the same event loop as import", async (
     "PonosError",
     "SignalKind",
     "Step",
+    "TaskCancelledError",
     "TaskKind",
     "bytes",
     "connectRing",

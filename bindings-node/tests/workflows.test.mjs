@@ -114,7 +114,7 @@ test(
     };
     await pool.work({ order }, { defaults: { order: { workflow: true, retries: 0 } } });
     const task = await pool.enqueue("order", null);
-    await task.signal("receipt", "no JSON", { codec: text() });
+    await task.signal("receipt", "no JSON", { codec: text });
     assert.equal((await reaches(task, "diverged", "done")).state, "diverged");
     assert.deepEqual([...seen], [402]);
   },

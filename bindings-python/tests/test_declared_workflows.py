@@ -116,7 +116,7 @@ def test_a_value_that_cannot_be_decoded_stops_the_task_and_no_except_sees_it():
 
 
 def test_again_ends_the_run_of_an_apps_workflow():
-    app = ponos.App(f"memory://{uuid.uuid4().hex}", "orders")
+    app = ponos.App(f"memory://{uuid.uuid4().hex}", "orders", codec=ponos.json)
     effects = []
 
     @app.workflow

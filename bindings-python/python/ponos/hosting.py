@@ -28,6 +28,7 @@ from .thread_job import adopter
 from .values.annotations import signature_of
 from .values.declared import Declared
 from .values.hints import usable_hint
+from .values.marks import restoring
 
 __all__ = [
     "AddingTask",
@@ -58,6 +59,7 @@ __all__ = [
     "log_failure",
     "note_lost_process",
     "passing_results",
+    "restoring",
     "run_in_own_loop",
     "runner_of",
     "set_timed",

@@ -129,7 +129,9 @@ class _Snapshot:
                 "kind": "tuple",
                 "value": [self._argument(owner, each, depth) for each in value[:MAX_ITEMS]],
             }
-        if name == "headers" and type(value) is not dict and hasattr(value, "items"):
+        if name == "headers" and type(value) is dict:
+            return self._dictionary(value, 1)
+        if name == "headers" and hasattr(value, "items"):
             headers = {key.lower(): each for key, each in islice(value.items(), MAX_ITEMS)}
             return self._dictionary(headers, 1) | {"ignores_case": True}
         return self.value(value, depth)

@@ -22,7 +22,7 @@ fn a_refusal_that_the_handler_has_gone_past_stays() {
         for call in ["enqueue", "start"] {
             let (pool, world) = (client.pool(call).await?, World::default());
             let mails = Whose::Kind("mail".into());
-            pool.limit(&mails, Limit::default().waiting(1)).await?;
+            pool.limit(&mails, Limit { waiting: Some(1), ..Limit::default() }).await?;
             let other = pool.enqueue("mail", "").await?;
             let _worker = world.deploy_with(&pool, KindOptions::default(), order).await?;
             let task = pool.enqueue("order", call).await?;
@@ -83,8 +83,13 @@ fn an_expired_saga_waits_for_a_worker() {
         sleep(seconds(30)).await;
         worker.close().await;
         for (cause, blocked) in [(WaitCause::Signal, 0), (WaitCause::NoWorker, 1)] {
-            let counted =
-                pool.info().await?.blocked.iter().filter(|tasks| tasks.cause == WaitCause::NoWorker).count();
+            let counted = pool
+                .info()
+                .await?
+                .blocked
+                .iter()
+                .filter(|tasks| tasks.why.cause == WaitCause::NoWorker)
+                .count();
             assert_eq!((task.why().await?.cause, counted), (cause, blocked));
             sleep(seconds(100)).await;
         }

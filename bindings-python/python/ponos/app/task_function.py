@@ -13,7 +13,6 @@ from .. import hosting
 from ..calls import Job
 from ..errors import InvalidError
 from ..options import TaskOptions
-from ..values.marks import restoring
 from .arguments import Arguments
 from .awaiting import is_async, on_event_loop, then
 from .enqueued import Enqueued
@@ -343,7 +342,7 @@ def handler_of(function: Callable[..., Any], arguments: Arguments) -> Callable[[
         if arguments.is_handler:
             return function(given)
         try:
-            with restoring():
+            with hosting.restoring():
                 payload = job.payload
             args, named = arguments.call(payload)
         except (TypeError, InvalidError) as error:  # a worker of another release may be able to read it

@@ -7,7 +7,6 @@ from typing import Any
 
 from .. import hosting
 from ..codec import json
-from ..values.marks import restoring
 from .awaiting import on_event_loop
 
 
@@ -37,7 +36,7 @@ class TypedJob:
 
     @property
     def payload(self) -> Any:
-        with restoring():
+        with hosting.restoring():
             plain = self._job.payload
         return self._read("payload", plain)
 
