@@ -349,3 +349,120 @@ fn the_steps_before_a_failed_one_are_required_after_a_retry() {
         assert_diverges(&task, ["\"charge v2\"", "\"charge\""]).await
     });
 }
+
+/// A branch that runs the step `undo` if its call gets the cancel.
+async fn undone(job: &Job, world: &World, undo: &str, call: impl Future<Output = Result<()>>) -> Result<()> {
+    let ended = call.await;
+    if ended.is_err() {
+        world.step(job, undo).await?;
+    }
+    ended
+}
+
+#[test]
+fn after_a_caught_error_a_branch_that_waits_for_a_child_gets_the_cancel_with_the_others() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        if job.payload() == b"hotel" {
+            return job.wait("confirmed", None).await.map(drop);
+        }
+        world.step(&job, "bad coupon").await.unwrap_err();
+        let hotel = async { job.call("hotel", "order", "hotel", TaskOptions::default()).await.map(drop) };
+        let flight = async { job.wait("flight", None).await.map(drop) };
+        let ends = tokio::join!(
+            undone(&job, &world, "undo hotel", hotel),
+            undone(&job, &world, "undo flight", flight)
+        );
+        ends.0.and(ends.1)
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let _worker = world.deploy_with(&pool, KindOptions::default().workflow().retries(0), order).await?;
+        let task = pool.enqueue("order", "").await?;
+        sleep(seconds(60)).await;
+        task.cancel().await?;
+        sleep(seconds(60)).await;
+        let mut effects = world.effects();
+        effects.sort();
+        assert_eq!(effects, ["bad coupon", "undo flight", "undo hotel"]);
+        assert_eq!(task.info().await?.state, TaskState::Cancelled);
+        Ok(())
+    });
+}
+
+#[test]
+fn a_cancel_spares_a_child_that_compensates_beside_a_step() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        if job.payload() == b"refund" {
+            job.sleep("bank", seconds(100)).await?;
+            return world.step(&job, "refund").await.map(drop);
+        }
+        let error = world.step(&job, "bad shipping").await.unwrap_err();
+        let refund = job.call("refund", "order", "refund", TaskOptions::default());
+        let release = async {
+            let count = || async {
+                sleep(seconds(20)).await;
+                Ok::<_, &str>(Bytes::new())
+            };
+            job.step("count", count).await?;
+            world.step(&job, "release").await
+        };
+        let ends = tokio::join!(refund, release);
+        ends.0.and(ends.1).and(Err(error))
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let _worker = world.deploy_with(&pool, KindOptions::default().workflow().retries(0), order).await?;
+        let task = pool.enqueue("order", "").await?;
+        sleep(seconds(10)).await;
+        task.cancel().await?;
+        sleep(seconds(200)).await;
+        assert_eq!(world.effects(), ["bad shipping", "release", "refund"]);
+        Ok(())
+    });
+}
+
+#[test]
+fn a_wait_that_loses_a_race_in_a_compensation_is_not_cut_off() {
+    async fn order(job: Job, _: World) -> Result<()> {
+        let (cancel, _) = tokio::join!(job.wait("a", None), job.wait("b", None));
+        tokio::select! {
+            confirmed = job.wait("refund confirmed", None) => confirmed.map(drop)?,
+            slept = job.sleep("patience", seconds(1)) => slept?,
+        }
+        cancel.map(drop)
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let _worker = world.deploy(&pool, order).await?;
+        let task = pool.enqueue("order", "").await?;
+        sleep(seconds(30)).await;
+        task.cancel().await?;
+        sleep(seconds(120)).await;
+        assert_eq!(task.info().await?.state, TaskState::Cancelled);
+        Ok(())
+    });
+}
+
+#[test]
+fn equal_tasks_that_a_workflow_enqueues_have_their_own_tokens_and_no_parent() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        if job.payload() == b"mail" {
+            world.note(job.token_of("send"));
+            return job.sleep("stay", seconds(600)).await;
+        }
+        for _ in 0..2 {
+            let mail = job.enqueue("order", "mail", TaskOptions::default()).await?;
+            assert_eq!(mail.info().await?.parent, None);
+        }
+        Ok(())
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let _worker = world.deploy(&pool, order).await?;
+        pool.enqueue("order", "").await?.result().await?;
+        sleep(seconds(5)).await;
+        let tokens = std::collections::BTreeSet::from_iter(world.effects());
+        assert_eq!(tokens.len(), 2);
+        Ok(())
+    });
+}

@@ -69,6 +69,8 @@ impl Job {
                 self.until_on_path(name).await?;
             }
             self.run.journal().interrupt(name);
+            // A wait for a child may get the cancel too now.
+            self.run.durable.wakers.outcomes.notify_waiters();
             self.decide_cancel().await?;
             call.end_in_order(Delivery { end: CallEnd::Interrupted, ..Delivery::default() }).await
         };

@@ -28,7 +28,8 @@ impl DurableHooks for Run {
     async fn load_journal(&self, runner: &Runner) -> Result<()> {
         // A task may have signals before its first run.
         if self.task.head.starts > 1 || !self.task.is_resident() {
-            let journal = Journal::new(runner.read_journal(&self.task).await?);
+            let mut journal = Journal::new(runner.read_journal(&self.task).await?);
+            journal.is_workflow = runner.is_workflow(self);
             if journal.has_limits() {
                 self.hold_test_clock();
             }

@@ -5,7 +5,9 @@ use ponos_model::error::Result;
 use ponos_pool_model::pool::command::{Add, Claim};
 use ponos_pool_model::pool::durable::replay::events::Enqueued;
 use ponos_pool_model::pool::keys::{Fields, Key};
+use ponos_pool_model::pool::produce::origin::NO_ORIGIN;
 use ponos_pool_model::pool::records::State;
+use ponos_pool_model::pool::wire::Wire;
 
 use crate::pool::produce::enqueue::explain_refusal;
 use crate::pool::shared::fenced;
@@ -43,10 +45,9 @@ impl Job {
                 without_cursor: without_cursor.flatten(),
             }
         };
-        let added = self.enqueue_new(&pool, new, fingerprints);
         // Only a durable function keeps refusals. A resident would count its calls for ever.
         if self.run.task.is_resident() || !(self.is_workflow() || self.run.journal().needs_events()) {
-            return added.await;
+            return self.enqueue_new(&pool, new, fingerprints, None).await;
         }
         let subject = {
             let mut names = self.run.durable.names.lock();
@@ -54,10 +55,18 @@ impl Job {
             *count += 1;
             format!("enqueue {:016x} {count}", fingerprints.own)
         };
-        self.unless_refused(&subject, added).await
+        // Another handler may add the same task in each of its runs, and those must not share their tokens.
+        let call_name = self.is_workflow().then_some(subject.as_str());
+        self.unless_refused(&subject, self.enqueue_new(&pool, new, fingerprints, call_name)).await
     }
 
-    async fn enqueue_new(&self, pool: &Pool, new: NewTasks, fingerprints: Fingerprints) -> Result<Task> {
+    async fn enqueue_new(
+        &self,
+        pool: &Pool,
+        new: NewTasks,
+        fingerprints: Fingerprints,
+        call_name: Option<&str>,
+    ) -> Result<Task> {
         let kind = &*new.kind;
         let point = self.crash_before("enqueue", kind)?;
         let is_beside_function = !self.run.durable.functions.lock().is_empty();
@@ -82,7 +91,7 @@ impl Job {
         if self.run.journal().replay.has_unstored_delivery() {
             self.store_events().await?;
         }
-        let child = self.add_through_outages(pool, &new).await?;
+        let child = self.add_through_outages(pool, &new, call_name).await?;
         self.crash_after(point)?;
         self.adopt(&child.id);
         if self.run.task.is_resident() {
@@ -105,12 +114,25 @@ impl Job {
         Ok(child)
     }
 
-    /// An outage is no outcome, so the call waits. Each attempt has the same id, and so adds no second task.
-    async fn add_through_outages(&self, pool: &Pool, new: &NewTasks) -> Result<Task> {
+    /// An outage is no outcome, so the call waits. Each attempt has the same id, and so adds no second task. With a `call_name`, the
+    /// tokens of the task follow from that name.
+    async fn add_through_outages(
+        &self,
+        pool: &Pool,
+        new: &NewTasks,
+        call_name: Option<&str>,
+    ) -> Result<Task> {
         let part = self.retry_outages(|| pool.part_for(new)).await?;
         let (id, add) = part.add_of_one(new, false);
-        let attempt =
-            || async { part.add(new, Add { parent: self.claim_for(&part).await?, ..add.clone() }).await };
+        let attempt = || async {
+            let mut add = Add { parent: self.claim_for(&part).await?, ..add.clone() };
+            if let Some(name) = call_name
+                && let Some(seed) = self.seed_of_child(name, &new.kind).await
+            {
+                add.append_to_specs(&(NO_ORIGIN, seed).encode());
+            }
+            part.add(new, add).await
+        };
         let existing =
             self.retry_outages(attempt).await.map_err(|error| explain_refusal(new, false, error))?;
         let is_new = existing.as_ref().is_none_or(|other| *other == id && new.options.id.is_none());

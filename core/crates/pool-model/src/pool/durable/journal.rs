@@ -91,6 +91,8 @@ pub struct Journal {
     pub replay: Replay,
     /// See [`Snapshot::last_page`].
     pub last_page: Key,
+    /// Whether its kind is a declared workflow.
+    pub is_workflow: bool,
     /// Whether its handler keeps its permit in the worker while it waits.
     pub keeps_permit: bool,
     /// Whether other tasks may have that permit.

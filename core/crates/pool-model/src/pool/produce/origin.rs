@@ -11,6 +11,9 @@ use crate::pool::wire::{Wire, codes, structs};
 /// In the id of a task of `on_dead`, it is between the id of the dead letter and the stamp of its death.
 pub const DEAD_LETTER_INFIX: &str = "@dead-";
 
+/// In place of an origin, before the seed of a task that has none. It is the code of no [`Relation`].
+pub const NO_ORIGIN: u8 = u8::MAX;
+
 /// What a task is to the one that it comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub enum Relation {
@@ -58,10 +61,16 @@ impl Task {
         Origin::read(&mut self.behind_spec()?)
     }
 
-    /// The seed that its parent has put behind its origin.
+    /// The seed from the task that has added it.
     #[must_use]
     pub fn token_seed(&self) -> Option<TokenSeed> {
-        <(Origin, TokenSeed)>::read(&mut self.behind_spec()?).map(|(_, seed)| seed)
+        let mut rest = self.behind_spec()?;
+        if rest.first() == Some(&NO_ORIGIN) {
+            u8::read(&mut rest)?;
+        } else {
+            Origin::read(&mut rest)?;
+        }
+        TokenSeed::read(&mut rest)
     }
 
     fn behind_spec(&self) -> Option<Bytes> {

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use smol_str::SmolStr;
 
 use super::{Journal, Wait};
-use crate::pool::checkpoint::{CANCEL_SIGNAL, CANCELLED, Checkpoint, CheckpointKind, EXPIRED, start_name};
+use crate::pool::checkpoint::{CANCEL_SIGNAL, CANCELLED, CheckpointKind, EXPIRED, Stored, start_name};
 use crate::pool::durable::replay::CallId;
 use crate::pool::durable::replay::events::{Event, Interruption};
 
@@ -83,7 +83,24 @@ impl Journal {
     pub fn cancel_ends_wait(&self, wait: &Wait) -> bool {
         let is_child = |name: &SmolStr| self.kind_of(name) == Some(CheckpointKind::Call);
         let may_await_compensation = || !self.failed_calls().is_empty() && wait.names.iter().any(is_child);
-        self.is_cancel_pending() && !wait.is_spared && !may_await_compensation()
+        // Another branch may end the handler, and this one would then never compensate.
+        let joins_other_branch = || {
+            self.is_workflow
+                && !self.cancel.calls.is_empty()
+                && !wait.names.iter().any(|name| self.is_spared(name))
+        };
+        self.is_cancel_pending() && !wait.is_spared && (!may_await_compensation() || joins_other_branch())
+    }
+
+    /// Whether this call is a step, or waits for a child.
+    fn is_work(&self, name: &str) -> bool {
+        self.get(name).is_none_or(|Stored { checkpoint, .. }| match checkpoint.kind {
+            CheckpointKind::Once | CheckpointKind::Call => true,
+            CheckpointKind::First => {
+                checkpoint.candidates().iter().any(|name| self.kind_of(name) == Some(CheckpointKind::Call))
+            }
+            CheckpointKind::Sleep | CheckpointKind::Signal => false,
+        })
     }
 
     fn failed_calls(&self) -> Vec<SmolStr> {
@@ -170,17 +187,12 @@ impl Journal {
     /// A call of a compensation that has not ended. A wait for a signal, or a sleep beyond `horizon`, has more likely lost a race.
     #[must_use]
     pub fn open_compensation(&self, horizon: u64) -> Option<&SmolStr> {
-        let is_work = |checkpoint: &Checkpoint| match checkpoint.kind {
-            CheckpointKind::Once | CheckpointKind::Call => true,
-            CheckpointKind::Sleep => checkpoint.due <= horizon,
-            CheckpointKind::First => {
-                checkpoint.candidates().iter().any(|name| self.kind_of(name) == Some(CheckpointKind::Call))
-            }
-            CheckpointKind::Signal => false,
+        let is_short_sleep = |Stored { checkpoint, .. }: &Stored| {
+            checkpoint.kind == CheckpointKind::Sleep && checkpoint.due <= horizon
         };
         self.replay
             .open_after(self.cancel.last_call)
-            .find(|name| self.get(name).is_none_or(|stored| is_work(&stored.checkpoint)))
+            .find(|name| self.is_work(name) || self.get(name).is_some_and(is_short_sleep))
     }
 
     /// Notes that the run ends without this compensation.
@@ -191,9 +203,13 @@ impl Journal {
     /// A compensation that has not ended, because another branch has ended the handler.
     #[must_use]
     pub fn cut_compensation(&self) -> Option<&SmolStr> {
-        let abandoned = self.replay.last_abandoned().filter(|_| self.has_parallel_compensations());
+        // No handler is kept for a signal either, if the language does not cancel that wait.
+        let is_compensation = |name: &&SmolStr| {
+            !self.is_interrupted(name) && self.kind_of(name) != Some(CheckpointKind::Signal)
+        };
+        let abandoned = self.replay.last_abandoned().find(is_compensation);
         abandoned
-            .filter(|name| self.cancel.has_reacted && !self.is_interrupted(name))
+            .filter(|_| self.has_parallel_compensations() && self.cancel.has_reacted)
             .or(self.cancel.cut_off.as_ref())
     }
 
@@ -201,8 +217,7 @@ impl Journal {
     /// made no call after them, or has gone on to fail with its earlier error. Returns whether it did.
     pub fn spare_compensations(&mut self, error: &str) -> bool {
         let Cancel { calls, raised, earlier_failures, has_reacted, .. } = &self.cancel;
-        let are_steps =
-            raised.iter().all(|name| self.kind_of(name).is_none_or(|kind| kind == CheckpointKind::Once));
+        let are_steps = raised.iter().all(|name| self.is_work(name));
         let is_earlier_error = earlier_failures.iter().any(|name| self.replay.is_blamed(name, error));
         if earlier_failures.is_empty() || !are_steps || (*has_reacted && !is_earlier_error) {
             return false;

@@ -27,6 +27,8 @@ pub(super) struct Failures {
     blamed: BTreeSet<SmolStr>,
     /// The names whose outcomes this run has got.
     outcomes: BTreeSet<SmolStr>,
+    /// The number of the last of them.
+    last_outcome: u64,
     /// The functions that run again in the next run, whatever the handler has done after their errors.
     released: BTreeSet<SmolStr>,
     /// How far the last failed attempt has got that made progress: see [`Event::Failed`].
@@ -48,6 +50,7 @@ impl Failures {
     pub(super) fn note(&mut self, Delivery { name, number, end, .. }: &Delivery) {
         if *end == CallEnd::Outcome {
             self.outcomes.insert(name.clone());
+            self.last_outcome = *number;
         } else if *end != CallEnd::Interrupted {
             self.errors.push(CallError { name: name.clone(), number: *number, end: *end });
         }
@@ -88,11 +91,15 @@ impl Replay {
         if blamed.is_empty() { is_subject_of(text, name) } else { blamed.contains(name) }
     }
 
-    /// A call that the handler has cancelled, and after which it has made no other.
-    #[must_use]
-    pub fn last_abandoned(&self) -> Option<&SmolStr> {
-        let mut last = self.failures.errors.iter().skip(self.failures.passed);
-        last.find(|error| error.end == CallEnd::Abandoned).map(|error| &error.name)
+    /// The calls that the handler has cancelled, and after which it has neither begun another nor got an outcome. A language may
+    /// report that it has cancelled the loser of a race only after its next call has begun.
+    pub fn last_abandoned(&self) -> impl Iterator<Item = &SmolStr> {
+        let Failures { errors, passed, last_outcome, .. } = &self.failures;
+        errors
+            .iter()
+            .skip(*passed)
+            .filter(move |error| error.end == CallEnd::Abandoned && error.number > *last_outcome)
+            .map(|error| &error.name)
     }
 
     /// Lets later attempts get the errors of this function again, although the handler fails with them.
