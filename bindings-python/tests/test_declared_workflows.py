@@ -5,6 +5,7 @@ import uuid
 from dataclasses import dataclass
 
 import ponos
+import pydantic
 import pytest
 from ponos_testing.waiting import HANG_SECONDS
 
@@ -113,6 +114,79 @@ def test_a_value_that_cannot_be_decoded_stops_the_task_and_no_except_sees_it():
     info = run(story)
     assert (info.state, effects) == ("diverged", [])
     assert 'cannot read the stored value of "receipt"' in info.error
+
+
+def test_an_accepted_divergence_gives_the_handler_the_error_of_a_value():
+    async def order(job):
+        try:
+            await job.wait("receipt", type=Receipt)
+        except ponos.InvalidError:
+            await job.once("ask again", lambda: None)
+        await job.sleep("later", 0.001)
+
+    async def story(_, pool):
+        async with pool.work({"order": order}, defaults=WORKFLOW):
+            task = await pool.enqueue("order", None)
+            await task.signal("receipt", "five")
+            await reaches(task, "diverged")
+            await task.resume(accept_divergence=True)
+            await task.result()
+
+    run(story, "?replay=always")
+
+
+def test_a_message_of_the_wrong_type_is_an_error_in_every_run():
+    async def order(job):
+        numbers = []
+        while 0 not in numbers:
+            try:
+                numbers.append(await job.next_message("add", type=int))
+            except ponos.InvalidError:
+                numbers.append(None)
+            await job.once(f"note {len(numbers)}", lambda: None)
+        return numbers
+
+    async def story(_, pool):
+        async with pool.work({"order": order}, defaults=WORKFLOW):
+            task = await pool.enqueue("order", None)
+            for message in (1, "two", 3, 0):
+                await task.notify("add", message)
+            return await task.result()
+
+    assert run(story, "?replay=always") == [1, None, 3, 0]
+
+
+def test_giving_up_inside_a_step_ends_the_run():
+    effects = []
+
+    async def order(job):
+        await job.once("charge", lambda: job.give_up("the card is declined"))
+        await job.once("ship", lambda: effects.append("ship"))
+
+    async def story(_, pool):
+        async with pool.work({"order": order}, defaults=WORKFLOW):
+            return await reaches(await pool.enqueue("order", None), "dead", "done")
+
+    assert "the card is declined" in run(story).error
+    assert effects == []
+
+
+def test_the_errors_of_pydantic_and_of_a_timeout_keep_their_class():
+    class Answer(pydantic.BaseModel):
+        cents: int
+
+    async def order(job):
+        with pytest.raises(ponos.TimeoutError):
+            await job.once("ask", asyncio.Event().wait, timeout=0.001)
+        with pytest.raises(pydantic.ValidationError) as caught:
+            await job.once("parse", lambda: Answer(cents="many"))
+        return [[each["type"], *each["loc"]] for each in caught.value.errors()]
+
+    async def story(_, pool):
+        async with pool.work({"order": order}, defaults=WORKFLOW):
+            return await (await pool.enqueue("order", None)).result()
+
+    assert run(story, "?replay=always") == [["int_parsing", "cents"]]
 
 
 def test_again_ends_the_run_of_an_apps_workflow():

@@ -291,7 +291,9 @@ impl Job {
 impl Job {
     /// Gives the task up for this reason when the handler returns or fails: it is not retried.
     pub fn give_up(&self, reason: String) -> Result<()> {
-        self.0.means(Done::GiveUp(reason));
+        let end = Done::GiveUp(reason);
+        self.0.job().iter().for_each(|job| job.end_if_workflow(&end));
+        self.0.means(end);
         Ok(())
     }
 

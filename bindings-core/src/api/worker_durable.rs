@@ -221,7 +221,7 @@ impl Job {
     /// Begins the task again when the handler has returned, with this payload and without checkpoints. It keeps its id, its key, its options,
     /// and the signals that it has not taken. In a `workflow` it ends the run at once, as a suspension does.
     pub fn again(&self, payload: Value) -> Result<()> {
-        self.0.job().iter().try_for_each(|job| job.end_if_workflow(&payload))?;
+        self.0.job().iter().try_for_each(|job| job.ask_for_again(&payload))?;
         self.0.means(Done::Again(payload));
         Ok(())
     }

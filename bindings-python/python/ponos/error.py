@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from asyncio import CancelledError
+from collections.abc import Callable
 from functools import cache
 from typing import Any, ClassVar
 
@@ -52,13 +53,15 @@ class Interruption(CancelledError):
     kind: ClassVar[str]
 
 
-@cache
-def _class_of(kinds: str) -> type[PonosError]:
+def _new_class(kinds: str) -> type[PonosError]:
     """An error with several kinds is caught by each of their classes, and has the name and the `kind` of the first."""
     known = {each.kind: each for each in reversed(PonosError.__subclasses__())}
     first, *others = (known.get(kind, PonosError) for kind in kinds.split(" "))
     names = {"_kinds": kinds, "__module__": first.__module__}
     return type(first.__name__, (first, *others), names) if others else first
+
+
+_class_of: Callable[[str], type[PonosError]] = cache(_new_class)
 
 
 def make(

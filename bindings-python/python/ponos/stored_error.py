@@ -7,18 +7,21 @@ from __future__ import annotations
 
 import asyncio
 import json
+import sys
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
+from functools import cache
 from inspect import isdatadescriptor
 from itertools import islice
 from types import BuiltinFunctionType, MemberDescriptorType, SimpleNamespace
 from typing import Any
 from uuid import UUID
 
+from .log_text import logger
 from .run import GROUP
 from .stand_ins import Headers, Record, Response
 
@@ -41,6 +44,9 @@ RESPONSE = (
 
 #: An error of gRPC shows its status only by these methods.
 RPC_METHODS = ("code", "details")
+
+#: Only pydantic's own function can make one.
+VALIDATION_ERROR = "pydantic_core._pydantic_core:ValidationError"
 
 #: The usual ways to write JSON. The one that gives the original text is stored.
 _LAYOUTS: list[dict[str, Any]] = [
@@ -107,6 +113,13 @@ class _Snapshot:
         for name in RPC_METHODS if "grpc:RpcError" in classes else ():
             with suppress(Exception):  # only the error of a call has them
                 fields[name] = {"kind": "method", "value": self.value(getattr(error, name)(), 1)}
+        if VALIDATION_ERROR in classes:
+            with suppress(Exception):
+                details = error.errors(include_url=False, include_context=False, include_input=False)
+                fields["details"] = self.value(details, 1)
+        # The core leaves out a field named `request`, and httpx raises for one that is missing.
+        with suppress(Exception):
+            fields["request_line"] = self.value([error.request.method, str(error.request.url)], 1)
         return {
             "kind": "error",
             "classes": classes,
@@ -263,10 +276,15 @@ class _Copier:
         fields["args"] = tuple(
             fields.get(each.name) if isinstance(each, _Attribute) else each for each in arguments
         )
+        if request_line := fields.pop("request_line", None):
+            fields["request"] = SimpleNamespace(method=request_line[0], url=request_line[1])
         for name in stored["classes"]:
             with suppress(Exception):  # then its base is the nearest
                 kind = self._loaded(name, Exception, asyncio.CancelledError)
-                return _copy(kind, text, fields)
+                try:
+                    return _validation_error(kind, fields) if name == VALIDATION_ERROR else _copy(kind, text, fields)
+                except Exception:
+                    _warn_of_lost_class(name)
         raise LookupError(text)
 
     def _fields(self, stored: dict[str, Any]) -> dict[str, Any]:
@@ -322,6 +340,24 @@ class _Copier:
         if len(found) == 1:
             return newest
         return next((value for value in self._local_values() if id(value) in found), newest)
+
+
+@cache
+def _warn_of_lost_class(name: str) -> None:
+    logger("ponos").warning(
+        "the copy of a step's error cannot have the class %s, and has its base: catch it in the step, and raise an error of your own",
+        name,
+    )
+
+
+def _validation_error(kind: Any, fields: dict[str, Any]) -> BaseException:
+    """It lacks the input, which may hold secrets."""
+    custom = sys.modules["pydantic_core"].PydanticCustomError
+    details = [
+        {"type": custom(each["type"], each["msg"]), "loc": each["loc"], "input": None} for each in fields["details"]
+    ]
+    error: BaseException = kind.from_exception_data(fields["title"], details, hide_input=True)
+    return error
 
 
 def _copy(kind: type, text: str, fields: dict[str, Any]) -> BaseException:

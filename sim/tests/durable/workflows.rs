@@ -466,3 +466,136 @@ fn equal_tasks_that_a_workflow_enqueues_have_their_own_tokens_and_no_parent() {
         Ok(())
     });
 }
+
+#[test]
+fn a_run_that_ends_just_before_the_wait_of_its_task_diverges() {
+    async fn edited(job: Job, world: World) -> Result<Done> {
+        world.step(&job, "charge").await?;
+        match job.payload() {
+            b"again" => Ok(Done::Again(Bytes::new())),
+            b"fail" => Err(Error::invalid("a new bug")),
+            _ => Ok(().into()),
+        }
+    }
+    on_each_engine(0, async |[client, _], _| {
+        for (edit, text) in [("again", "ends"), ("fail", "a new bug"), ("return", "ends")] {
+            let (pool, world) = (client.pool(edit).await?, World::default());
+            let worker = world.deploy(&pool, first_code).await?;
+            let task = pool.enqueue("order", edit).await?;
+            sleep(seconds(30)).await;
+            worker.close().await;
+            let _worker = world.deploy(&pool, edited).await?;
+            task.signal("packed", "").await?;
+            assert_diverges(&task, [text, "\"packed\""]).await?;
+        }
+        Ok(())
+    });
+}
+
+/// Runs code that does not change through a suspension, and returns its effects.
+async fn effects_through_a_replay<F>(pool: &Pool, code: fn(Job, World) -> F) -> Result<Vec<String>>
+where
+    F: Future<Output = Result<()>> + Send + 'static,
+{
+    let world = World::default();
+    let _worker = world.deploy(pool, code).await?;
+    let task = pool.enqueue("order", "").await?;
+    sleep(seconds(200)).await;
+    task.signal("packed", "").await?;
+    sleep(seconds(100)).await;
+    assert_eq!(task.info().await?.state, TaskState::Done, "{:?}", task.why().await);
+    Ok(world.effects())
+}
+
+#[test]
+fn a_timeout_around_several_steps_passes_again_in_a_replay() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        let polls = async {
+            for number in 0..99 {
+                world.step(&job, &format!("poll {number}")).await?;
+            }
+            Ok::<_, Error>(())
+        };
+        tokio::time::timeout(seconds(21) / 2, polls).await.unwrap_err();
+        first_code(job, world).await
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let effects = effects_through_a_replay(&client.pool("p").await?, order).await?;
+        assert!(effects.ends_with(&["charge".to_owned(), "ship".to_owned()]), "{effects:?}");
+        Ok(())
+    });
+}
+
+#[test]
+fn a_replay_may_cancel_the_loser_of_a_race_before_it_has_begun() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        if job.payload() == b"quote" {
+            return job.wait("never", None).await.map(drop);
+        }
+        // In a replay the first branch is ready at once, and the others are never polled.
+        tokio::select! {
+            biased;
+            own = world.step(&job, "own quote") => own.map(drop)?,
+            other = job.call("other quote", "order", "quote", TaskOptions::default()) => other.map(drop)?,
+            offer = job.wait("offer", None) => offer.map(drop)?,
+        }
+        first_code(job, world).await
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let effects = effects_through_a_replay(&client.pool("p").await?, order).await?;
+        assert_eq!(effects, ["own quote", "charge", "ship"]);
+        Ok(())
+    });
+}
+
+#[test]
+fn a_child_with_invalid_options_is_refused_in_a_replay_too() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        let options = TaskOptions::default().key("k".repeat(100_000));
+        assert_eq!(job.start("mail", "mail", "", options).await.unwrap_err().kind(), ErrorKind::Invalid);
+        first_code(job, world).await
+    }
+    on_each_engine(0, async |[client, _], _| {
+        assert_eq!(effects_through_a_replay(&client.pool("p").await?, order).await?, ["charge", "ship"]);
+        Ok(())
+    });
+}
+
+#[test]
+fn a_cancel_stops_a_workflow_that_has_gone_on_after_a_caught_error() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        world.step(&job, "bad coupon").await.unwrap_err();
+        for number in 0..20 {
+            world.step(&job, &format!("step {number}")).await?;
+        }
+        Ok(())
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let _worker = world.deploy_with(&pool, KindOptions::default().workflow().retries(0), order).await?;
+        let task = pool.enqueue("order", "").await?;
+        while world.effects().len() < 4 {
+            sleep(seconds(1) / 10).await;
+        }
+        task.cancel().await?;
+        sleep(seconds(60)).await;
+        assert_eq!((task.info().await?.state, world.effects().len()), (TaskState::Cancelled, 5));
+        Ok(())
+    });
+}
+
+#[test]
+fn stored_steps_may_be_asked_for_in_another_order() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        let names = if world.effects().is_empty() { ["a", "b", "c"] } else { ["c", "b", "a"] };
+        for name in names {
+            world.step(&job, name).await?;
+        }
+        first_code(job, world).await
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let effects = effects_through_a_replay(&client.pool("p").await?, order).await?;
+        assert_eq!(effects, ["a", "b", "c", "charge", "ship"]);
+        Ok(())
+    });
+}

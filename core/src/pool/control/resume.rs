@@ -6,6 +6,7 @@ use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::checkpoint::{StepFailure, acceptance_name};
 use ponos_pool_model::pool::command::{Add, Command, Signal};
 use ponos_pool_model::pool::inspect::why::listed;
+use ponos_pool_model::pool::records::State;
 use ponos_pool_model::pool::records::{Hold, InBatch, Spec};
 use ponos_pool_model::pool::task::{self, Options};
 use ponos_pool_model::pool::wire::Wire;
@@ -43,6 +44,9 @@ impl Task {
                 return self.accept(divergence, payload.is_some(), options).await;
             }
             if divergence.is_some() && payload.is_none() && options == ResumeOptions::default() {
+                if task.head.state == State::Running {
+                    return Ok(());
+                }
                 return shared.apply(Command::RunNow(self.id.clone())).await.map(drop);
             }
             let mut new_body = Bytes::new();

@@ -17,6 +17,7 @@ use ponos_pool_model::pool::wire::Wire;
 use smol_str::SmolStr;
 
 use super::state::CarriedState;
+use crate::pool::worker::done::Done;
 use crate::pool::worker::job::Job;
 use crate::pool::worker::run::Run;
 use crate::pool::worker::runner::Runner;
@@ -30,18 +31,9 @@ const MAX_DEDUP_IDS: usize = 1_000;
 impl Job {
     /// The handler asks to begin again. That ends the run of a workflow at once, and this fails with `Suspended`.
     #[doc(hidden)]
-    pub fn end_if_workflow(&self, payload: &Bytes) -> Result<()> {
-        if !self.is_workflow() {
-            return Ok(());
-        }
-        self.run.stop_if(|journal| {
-            let is_first = journal.stop(Outcome::Postponed(0));
-            if is_first {
-                self.run.durable.again.get_or_init(|| payload.clone());
-            }
-            is_first
-        });
-        self.check_awake()
+    pub fn ask_for_again(&self, payload: &Bytes) -> Result<()> {
+        self.end_if_workflow(&Done::Again(payload.clone()));
+        if self.is_workflow() { self.check_awake() } else { Ok(()) }
     }
 }
 
@@ -106,7 +98,9 @@ impl Runner {
         let has_backlog =
             signals.iter().filter(|(name, _)| mailbox_of(name).is_some()).count() >= MIN_BACKLOG;
         let has_seed = run.token_seed().is_some();
-        let needs_seed = has_seed || run.durable.has_used_token.load(Ordering::Relaxed);
+        // A run that only replays its steps uses no token.
+        let needs_seed =
+            has_seed || self.is_workflow(run) || run.durable.has_used_token.load(Ordering::Relaxed);
         let mut ids: Vec<_> = run.durable.carried.lock().dedup_ids.clone().into_iter().collect();
         if !has_backlog && !needs_seed && ids.is_empty() {
             return None;

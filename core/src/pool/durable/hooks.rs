@@ -3,7 +3,8 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use ponos_model::error::Result;
+use ponos_handler::first_line;
+use ponos_model::error::{Result, excerpt, quoted};
 use ponos_model::handler::call::{CancelLevel, Interrupt};
 use ponos_pool_model::pool::command::Command;
 use ponos_pool_model::pool::durable::idleness::Branches;
@@ -64,7 +65,8 @@ impl DurableHooks for Run {
         if self.journal().has_parallel_compensations() {
             runner.until_branches_end(self).await;
         }
-        if self.close_journal() {
+        // The functions of a process that has died never end.
+        if self.close_journal() && !self.durable.has_lost_process.load(Ordering::Relaxed) {
             Box::pin(runner.until_functions_end(self)).await;
         }
         if self.control.borrow().writes > 0 {
@@ -79,11 +81,14 @@ impl DurableHooks for Run {
         let is_undisturbed =
             self.call.status().level.is_none() && !self.durable.has_lost_process.load(Ordering::Relaxed);
         let action = match &ended {
+            _ if !runner.is_workflow(self) => None,
             Ok(Done::Back(_)) => None,
-            Ok(_) => Some("ends"),
-            Err(_) => is_undisturbed.then_some("fails"),
+            Ok(_) => Some("ends".to_owned()),
+            Err(error) => {
+                is_undisturbed.then(|| format!("fails with {}", quoted(&excerpt(first_line(error)))))
+            }
         };
-        if action.is_some_and(|action| runner.diverges_by(self, action)) {
+        if action.is_some_and(|action| Runner::diverges_by(self, &action)) {
             return Outcome::Postponed(0);
         }
         if let Err(error) = &ended {
@@ -143,11 +148,12 @@ impl DurableHooks for Run {
 
 /// The outcome of a workflow's run that would otherwise end with `outcome`.
 async fn outcome_of_workflow(run: &Run, runner: &Runner, mut outcome: Outcome) -> Outcome {
-    if let Some(payload) = run.durable.again.get() {
-        outcome = run.outcome_of_handler(runner, Ok(Done::Again(payload.clone()))).await;
+    if let Some(end) = run.durable.early_end.get() {
+        outcome = run.outcome_of_handler(runner, Ok(end.clone())).await;
     } else if runner.pool.shared.engine.checks_replays() && matches!(outcome, Outcome::Wait(..)) {
         // Otherwise the difference would show only after the wait.
-        let journal = run.journal();
+        let mut journal = run.journal();
+        journal.waive_losers();
         if journal.is_behind() {
             run.durable.divergence.get_or_init(|| journal.describe_divergence("waits"));
         }

@@ -33,7 +33,11 @@ pub(super) struct OpenCall<'a> {
 impl Drop for OpenCall<'_> {
     fn drop(&mut self) {
         if self.job.records_errors() {
-            let open_ms = time::whole_ms(time::since(self.state.began));
+            let mut open_ms = time::whole_ms(time::since(self.state.began));
+            // The language's time-out may be around several calls. A replay has the others at once, and waits in this one for all of it.
+            if self.job.is_workflow() {
+                open_ms = open_ms.max(self.job.running_ms());
+            }
             self.end_at_once(Delivery { end: CallEnd::Abandoned, open_ms, ..Delivery::default() });
         }
         self.job.withdraw(self.state.id);
@@ -96,8 +100,12 @@ impl Job {
 
     /// To be called before a call begins.
     pub(super) fn note_time(&self) {
-        let running_ms = self.engine_time().saturating_sub(self.run.task.head.at);
+        let running_ms = self.running_ms();
         self.run.journal().replay.note_time(running_ms);
+    }
+
+    fn running_ms(&self) -> u64 {
+        self.engine_time().saturating_sub(self.run.task.head.at)
     }
 
     /// Begins a call. Returns how it has ended in an earlier run, if it has.
@@ -270,8 +278,13 @@ impl Job {
 
     fn pass_over(&self) {
         if self.is_workflow() && self.run.journal().replay.missing_call().is_some() {
-            let last_begun = self.run.journal().replay.last_begun().clone();
-            return self.diverge_at(&format!("begins {}", quoted(&last_begun)));
+            let mut journal = self.run.journal();
+            if journal.waive_losers() || journal.replay.let_overtake() {
+                return;
+            }
+            let last_begun = journal.replay.last_begun().clone();
+            drop(journal);
+            return self.diverge_at(&format!("asks for {}", quoted(&last_begun)));
         }
         let Some(name) = self.run.journal().replay.pass_over() else { return };
         const MESSAGE: &str = "a run does not make a call of an earlier run, which is passed over: \

@@ -18,6 +18,7 @@ use tokio::sync::{Notify, Semaphore, oneshot, watch};
 use super::crashes::CrashState;
 use super::exact_replay::RuleInputs;
 use super::journal_cache::JournalCache;
+use crate::pool::worker::done::Done;
 use crate::pool::worker::run::Run;
 
 /// The memory for the waiting handlers of one worker.
@@ -48,8 +49,8 @@ pub(crate) struct RunState {
     pub(super) rule_inputs: RuleInputs,
     /// How its workflow has left the recorded path.
     pub(super) divergence: OnceLock<String>,
-    /// The payload with which its workflow has begun again.
-    pub(super) again: OnceLock<Bytes>,
+    /// How its workflow has asked to end before it has returned.
+    pub(super) early_end: OnceLock<Done>,
     /// What the last round has left to this one.
     pub(super) carried: Mutex<CarriedState>,
     /// Whether the handler has asked for a token, or has started a child.
@@ -144,8 +145,10 @@ pub(super) struct RunningFunction {
 pub(super) struct MailboxCursor {
     /// How many messages it has taken from checkpoints.
     pub(super) taken: u64,
-    /// Whether it has got any message.
-    pub(super) has_got_one: bool,
+    /// How many it has got, with those of the backlog.
+    pub(super) received: u64,
+    /// How many calls had ended when it got the last.
+    pub(super) ends: u64,
     /// The last message, if it is a request without an answer.
     pub(super) request: Option<Envelope>,
 }

@@ -2,6 +2,7 @@
 //!
 //! A diverged task is stored as a waiting one with a failing step. So it takes signals, and release 0.4.0 can read it.
 
+use std::sync::OnceLock;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
@@ -16,8 +17,10 @@ use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
 
+use super::branches::as_wait;
 use super::ordering::{TICK_MS, tick};
 use super::records::shortened;
+use crate::pool::worker::done::Done;
 use crate::pool::worker::job::Job;
 use crate::pool::worker::run::Run;
 use crate::pool::worker::runner::Runner;
@@ -33,7 +36,7 @@ impl Job {
             return Ok(());
         }
         if self.run.journal().is_behind() {
-            self.catch_up(name).await?;
+            as_wait(self.catch_up(name)).await?;
         }
         self.runner.end_divergence(&self.run).await?;
         if self.runner.pool.shared.engine.checks_replays() {
@@ -66,7 +69,12 @@ impl Job {
                 still_ms = 0;
                 continue;
             }
-            if still_ms >= limit_ms {
+            // A recorded outcome that waits for its turn will be let through.
+            if still_ms >= limit_ms && !self.run.journal().replay.has_recorded_ready() {
+                if self.run.journal().waive_losers() {
+                    self.run.durable.wakers.order.notify_one();
+                    continue;
+                }
                 self.diverge_at(&format!("begins {}", quoted(name)));
                 return self.check_awake();
             }
@@ -81,20 +89,35 @@ impl Job {
         self.run.diverge(difference);
     }
 
+    /// The handler says how it wants to end. That stops the run of a workflow at once.
+    #[doc(hidden)]
+    pub fn end_if_workflow(&self, end: &Done) {
+        if self.is_workflow() {
+            self.run.stop_with(&self.run.durable.early_end, end.clone());
+        }
+    }
+
     /// Reports that the handler fails because its process has died. That ends no workflow.
     #[doc(hidden)]
     pub fn note_lost_process(&self) {
         self.run.durable.has_lost_process.store(true, Ordering::Relaxed);
     }
 
-    /// Reports that a stored value cannot be decoded. A workflow stops, and this fails with `Suspended`. Any other handler goes on.
-    /// Without a name, it is the value that the handler has got last.
+    /// Reports that a stored value cannot be decoded. A workflow stops, and this fails with `Suspended`, unless it is a new message.
+    /// Any other handler goes on. Without a name, it is the value that the handler has got last.
     #[doc(hidden)]
     pub fn note_unreadable(&self, name: Option<&str>, reason: &str) -> Result<()> {
         if !self.is_workflow() {
             return Ok(());
         }
-        let name = name.map_or_else(|| self.run.journal().last_delivered().clone(), Into::into);
+        let message = self.last_message(name);
+        let is_message = message.is_some();
+        let name = message
+            .or_else(|| name.map(Into::into))
+            .unwrap_or_else(|| self.run.journal().last_delivered().clone());
+        if self.run.journal().admit_unreadable(&name, is_message) {
+            return Ok(());
+        }
         self.run.diverge(format!(
             "it cannot read the stored value of {}: {}",
             quoted(&name),
@@ -106,10 +129,15 @@ impl Job {
 
 impl Run {
     fn diverge(&self, difference: String) {
+        self.stop_with(&self.durable.divergence, difference);
+    }
+
+    /// Stops the handler as a suspension does, and notes the reason, unless it is stopped already.
+    fn stop_with<T>(&self, slot: &OnceLock<T>, reason: T) {
         self.stop_if(|journal| {
             let is_first = journal.stop(Outcome::Postponed(0));
             if is_first {
-                self.durable.divergence.get_or_init(|| difference);
+                slot.get_or_init(|| reason);
             }
             is_first
         });
@@ -122,10 +150,10 @@ impl Runner {
     }
 
     /// Notes a divergence if a workflow ends in this way although earlier runs have gone further. Returns whether it does.
-    pub(super) fn diverges_by(&self, run: &Run, action: &str) -> bool {
-        let journal = run.journal();
-        // A branch that has lost a race need not get to its waits before the handler ends.
-        let diverges = self.is_workflow(run) && journal.replay.first_unasked().is_some();
+    pub(super) fn diverges_by(run: &Run, action: &str) -> bool {
+        let mut journal = run.journal();
+        journal.waive_losers();
+        let diverges = journal.first_skipped().is_some();
         if diverges {
             run.durable.divergence.get_or_init(|| journal.describe_divergence(action));
         }
@@ -159,6 +187,8 @@ impl Runner {
             self.write_part(run, part::STEP_FAILURE, failure).await
         };
         match stored.await {
+            // A check would miss a task that is running again.
+            Ok(()) if self.pool.shared.engine.checks_replays() => run.journal().wait_until(NEVER),
             Ok(()) => run.journal().wait_until(open.recheck_at(now)),
             Err(_) => Outcome::Postponed(0),
         }

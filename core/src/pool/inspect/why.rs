@@ -81,10 +81,12 @@ impl Shared {
     /// Adds what the checkpoints of a suspended task, or of one that was given up, say.
     #[boxed]
     async fn with_checkpoints(&self, task: &records::Task, mut context: WaitContext) -> Result<WaitContext> {
-        if task.head.state == State::Waiting {
+        if matches!(task.head.state, State::Waiting | State::Running) {
             let divergence = self.divergences(std::slice::from_ref(task)).await?.pop().flatten();
             context.divergence =
                 divergence.map(|failure| String::from_utf8_lossy(&failure.error).into_owned());
+        }
+        if task.head.state == State::Waiting {
             let snapshot = self.snapshot(task).await?;
             let all =
                 snapshot.checkpoints.iter().map(|(name, stored)| (name.clone(), stored.checkpoint.clone()));

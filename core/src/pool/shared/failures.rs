@@ -69,10 +69,11 @@ impl Shared {
         StepFailure::decode(stored).filter(|failure| goes_on && failure.is_current(self.engine.now()))
     }
 
-    /// How a waiting task has left the recorded path of its workflow. `stored` is its part with the failure of a step.
+    /// How a task has left the recorded path of its workflow, also while it is tried again. `stored` is its part with the failure of a step.
     pub(crate) fn divergence(task: &records::Task, stored: Option<Bytes>) -> Option<StepFailure> {
         let failure = StepFailure::decode(stored?)?;
-        (task.head.state == State::Waiting && failure.is_divergence()).then_some(failure)
+        (matches!(task.head.state, State::Waiting | State::Running) && failure.is_divergence())
+            .then_some(failure)
     }
 
     /// The same for each of several tasks.

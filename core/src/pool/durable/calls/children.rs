@@ -9,6 +9,7 @@ use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, start_name};
 use ponos_pool_model::pool::command::{Call, Command};
 use ponos_pool_model::pool::durable::journal::Wait;
+use ponos_pool_model::pool::durable::replay::markers::Marker;
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::produce::origin::{Origin, Relation};
 use ponos_pool_model::pool::wire::Wire;
@@ -18,6 +19,24 @@ use crate::pool::worker::job::Job;
 use crate::pool::{NewTasks, Task, TaskOptions};
 
 const CALL: CheckpointKind = CheckpointKind::Call;
+
+/// Logs that a workflow has cancelled a call of a child. A replay may cancel it before it has begun.
+struct CancelGuard<'a> {
+    job: &'a Job,
+    name: &'a str,
+}
+
+impl Drop for CancelGuard<'_> {
+    fn drop(&mut self) {
+        if self.job.is_workflow() && self.job.records_errors() {
+            let event = Marker::CancelledCall(self.job.stored_name(self.name).as_ref().into()).event();
+            let replay = &mut self.job.run.journal().replay;
+            if !replay.events().contains(&event) {
+                replay.log(event);
+            }
+        }
+    }
+}
 
 impl Job {
     /// Adds a child task, once, and waits for its result: [`Job::start`], and then [`Job::join`].
@@ -42,12 +61,7 @@ impl Job {
         payload: impl Into<Bytes>,
         options: TaskOptions,
     ) -> Result<Bytes> {
-        let payload = payload.into();
-        let called = async {
-            self.start_child(name, kind, payload, options).await?;
-            self.join_child(name, None, false).await
-        };
-        called.await.map_err(|error| error.at("job.call", self.kind()))
+        self.call_child(name, kind, payload.into(), options, None).await
     }
 
     /// Adds a child task, once for all runs, and does not wait for it. It has the tenant, the priority and the headers of this task, unless
@@ -94,12 +108,25 @@ impl Job {
         options: TaskOptions,
         timeout: Duration,
     ) -> Result<Bytes> {
-        let payload = payload.into();
+        self.call_child(name, kind, payload.into(), options, Some(timeout)).await
+    }
+
+    async fn call_child(
+        &self,
+        name: &str,
+        kind: &str,
+        payload: Bytes,
+        options: TaskOptions,
+        timeout: Option<Duration>,
+    ) -> Result<Bytes> {
+        let guard = CancelGuard { job: self, name };
         let called = async {
             self.start_child(name, kind, payload, options).await?;
-            self.join_child(name, Some(timeout), true).await
+            self.join_child(name, timeout, timeout.is_some()).await
         };
-        called.await.map_err(|error| error.at("job.call", self.kind()))
+        let result = called.await;
+        std::mem::forget(guard);
+        result.map_err(|error| error.at("job.call", self.kind()))
     }
 
     #[boxed]
@@ -124,7 +151,8 @@ impl Job {
         self.note_time();
         self.run.journal().replay.note_call(name);
         self.run.durable.wakers.order.notify_one();
-        if self.was_interrupted(&start_name(name), None) {
+        let start = start_name(name);
+        if self.was_interrupted(&start, None) || self.run.journal().replay.has_interruption(&start) {
             return self.interrupt_start(name).await;
         }
         let known = self.reach(name, CALL)?;
@@ -138,15 +166,23 @@ impl Job {
             }
             return Ok(pool.handle(child));
         }
+        let options = options.inheriting(self.run.task.spec.priority, self.headers());
+        let new = pool.prepare(kind, vec![payload], options);
+        let new = match new.and_then(|new| self.check_child(name, &new).map(|()| new)) {
+            // Each run gets this error, so it must not wait for the replay as a new effect does.
+            Err(error) if error.kind() == ErrorKind::Invalid => {
+                self.run.journal().free(name);
+                return Err(error);
+            }
+            new => new,
+        };
         let point = self.crash_before("start", name)?;
         let work = match self.begin_step(name).await {
             Err(error) if Self::is_interruption(&error) => return self.interrupt_start(name).await,
             work => work?,
         };
         let added = async {
-            let options = options.inheriting(self.run.task.spec.priority, self.headers());
-            let new = pool.prepare(kind, vec![payload], options)?;
-            self.check_child(name, &new)?;
+            let new = new?;
             let (child, mut add) = pool.add_of_one(&new, false);
             let relation = if new.options.detached { Relation::Detached } else { Relation::Child };
             add.append_to_specs(&Origin { relation, id: self.run.task.id.clone() }.encode());

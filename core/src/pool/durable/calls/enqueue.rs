@@ -71,7 +71,9 @@ impl Job {
         let point = self.crash_before("enqueue", kind)?;
         let is_beside_function = !self.run.durable.functions.lock().is_empty();
         self.run.journal().note_reaction();
-        let earlier = self.run.journal().replay.take_enqueued(fingerprints.own);
+        // A workflow may be live in one branch while it replays another.
+        let is_replayed = self.is_workflow() && (!is_beside_function || self.run.journal().is_behind());
+        let earlier = self.run.journal().replay.take_enqueued(fingerprints.own, is_replayed);
         if let Some(id) = earlier {
             self.adopt(&id);
             return Ok(pool.handle(id));

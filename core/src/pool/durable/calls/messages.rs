@@ -11,6 +11,7 @@ use ponos_pool_model::pool::durable::mailbox::{Envelope, checkpoint_name, mailbo
 use ponos_pool_model::pool::keys::part;
 use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
+use smol_str::SmolStr;
 
 use crate::pool::durable::mailbox::check_mailbox;
 use crate::pool::produce::requests::answer;
@@ -35,9 +36,11 @@ impl Job {
                     continue;
                 }
                 let payload = envelope.message.payload.clone();
+                let ends = self.run.journal().replay.ends();
                 let mut mailboxes = self.run.durable.mailboxes.lock();
                 let mailbox = mailboxes.entry(name.into()).or_default();
-                mailbox.has_got_one = true;
+                mailbox.received += 1;
+                mailbox.ends = ends;
                 mailbox.request = envelope.message.asks.then_some(envelope);
                 return Ok(Some(payload));
             }
@@ -67,6 +70,16 @@ impl Job {
         Ok(Some(envelope))
     }
 
+    /// Names the last message of this mailbox; or, without a name, the last thing that the handler has got, if that is a message.
+    pub(in crate::pool::durable) fn last_message(&self, mailbox: Option<&str>) -> Option<SmolStr> {
+        let ends = self.run.journal().replay.ends();
+        let mailboxes = self.run.durable.mailboxes.lock();
+        let mut read = mailboxes.iter().filter(|(_, cursor)| cursor.received > 0);
+        let (name, cursor) =
+            read.find(|(name, cursor)| mailbox.map_or(cursor.ends == ends, |it| it == *name))?;
+        Some(checkpoint_name(name, cursor.received))
+    }
+
     /// Notes the dedup id of a message. Returns whether the handler has got one with that id before.
     fn is_duplicate(&self, mailbox: &str, Envelope { message, .. }: &Envelope) -> bool {
         if message.asks || message.id.is_empty() {
@@ -84,7 +97,7 @@ impl Job {
         let answer = answer.into();
         self.check_awake()?;
         self.check_size("job.answer_to", "the answer", &answer)?;
-        if self.run.durable.mailboxes.lock().get(name).is_none_or(|mailbox| !mailbox.has_got_one) {
+        if self.run.durable.mailboxes.lock().get(name).is_none_or(|mailbox| mailbox.received == 0) {
             let message = format!("the handler has got no message from the mailbox {}", quoted(name));
             return Err(Error::invalid(message).at("job.answer_to", self.kind()));
         }

@@ -27,6 +27,9 @@ const MAX_ERROR_DETAIL_BYTES: usize = 8 << 10;
 /// An error in Rust need not have a text.
 const TEXTLESS_ERROR: &str = "an error of its future; Job::step also stores the text";
 
+/// In place of the detail of an error, for a step of a workflow whose last try has timed out.
+const TIMED_OUT_DETAIL: &[u8] = b"\0timed out";
+
 const ONCE: CheckpointKind = CheckpointKind::Once;
 
 /// How the function of a `once` has ended.
@@ -298,6 +301,7 @@ impl Job {
                     call.end_in_order(Delivery::default()).await?;
                     match (self.value_of(name, stored), self.stored_error_detail(name)) {
                         (Ok(_), _) => Ok(FunctionStart::Return),
+                        (Err(_), Some(detail)) if detail == TIMED_OUT_DETAIL => Err(timed_out(name)),
                         // A workflow catches the class that its function has raised.
                         (Err(_), Some(detail))
                             if self.is_workflow() && self.runner.runtime.host == Host::Foreign =>
@@ -410,7 +414,8 @@ impl Job {
                     return self.retry(call, name, &error, bounded(detail), retries).await;
                 }
                 (FunctionEnd::TimedOut, Some(retries)) => {
-                    return self.retry(call, name, "it has timed out", Bytes::new(), retries).await;
+                    let detail = if self.is_workflow() { TIMED_OUT_DETAIL } else { &[] };
+                    return self.retry(call, name, "it has timed out", detail.into(), retries).await;
                 }
                 (FunctionEnd::Failed { error, detail, .. }, None) => {
                     self.raise(call, name, error_end(CallEnd::Error, first_line(&error), bounded(detail)))

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::*;
-use crate::pool::checkpoint::Stored;
+use crate::pool::checkpoint::{Stored, subject};
 use crate::pool::durable::replay::events::WentPast;
 use crate::pool::wire::Wire;
 

@@ -369,6 +369,7 @@ impl Journal {
 
     /// Notes that the handler gets the failure of a checkpoint, which every run would get.
     pub fn hand_out_failure(&mut self, name: &str) {
+        self.replay.note_stored_error();
         self.all_failures.push(name.into());
         self.failures.push(name.into());
     }

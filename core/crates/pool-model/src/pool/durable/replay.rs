@@ -94,6 +94,8 @@ pub struct Replay {
     arrivals: BTreeMap<SmolStr, Rank>,
     open: BTreeMap<CallId, OpenCall>,
     ready: BTreeSet<(Rank, CallId)>,
+    /// The last call that was [let through](Self::let_overtake).
+    overtaker: Option<CallId>,
     last_call: CallId,
     begun: BTreeSet<SmolStr>,
     last_begun: SmolStr,
@@ -290,7 +292,8 @@ impl Replay {
     pub fn next(&self) -> Next {
         let Some(&(rank, call)) = self.ready.first() else { return Next::Nothing };
         if self.missing_call().is_some() {
-            Next::WaitMs(self.catch_up_ms())
+            let is_reordered = self.overtaker.is_some() && self.has_recorded_ready();
+            Next::WaitMs(if is_reordered { OPTIONAL_CALL_MS } else { self.catch_up_ms() })
         } else if self.optional.first().is_some_and(|(other, _)| *other < rank) {
             Next::WaitMs(OPTIONAL_CALL_MS)
         } else if self.is_unsettled {
@@ -319,10 +322,27 @@ impl Replay {
         self.required.iter().find(is_unasked).map(|(_, name)| name)
     }
 
+    /// No longer requires the calls that an earlier run has cancelled, and that this run has not made. Returns their names.
+    pub(super) fn waive_abandoned(&mut self) -> BTreeSet<SmolStr> {
+        let abandoned = self.recorded.values().flatten().filter(|it| it.end == CallEnd::Abandoned);
+        abandoned.filter_map(|delivery| self.required.remove(&delivery.number)).collect()
+    }
+
+    /// No outcome waits for the beginning of this call any more.
+    pub(super) fn waive_beginning(&mut self, name: &SmolStr) {
+        self.begun.insert(name.clone());
+    }
+
     /// Whether an earlier run has got an end of a call with this name, which this run has not asked for yet.
     #[must_use]
     pub fn has_recorded(&self, name: &str) -> bool {
         self.recorded.get(name).is_some_and(|left| !left.is_empty())
+    }
+
+    /// Whether that end is the task's cancel.
+    #[must_use]
+    pub fn has_interruption(&self, name: &str) -> bool {
+        self.recorded.get(name).and_then(VecDeque::front).is_some_and(|it| it.end == CallEnd::Interrupted)
     }
 
     /// The name of the call that has begun last.
@@ -334,7 +354,7 @@ impl Replay {
     /// The call that an earlier run has made before it got the first of the ready outcomes.
     #[must_use]
     pub fn missing_call(&self) -> Option<&SmolStr> {
-        let (rank, call) = self.ready.first()?;
+        let (rank, call) = self.ready.first().filter(|(_, call)| self.overtaker != Some(*call))?;
         let (&number, name) = self.required.first_key_value()?;
         let after = &self.open[call].delivery.after;
         match (Rank::Recorded { number }).cmp(rank) {
@@ -342,6 +362,20 @@ impl Replay {
             std::cmp::Ordering::Equal if !after.is_empty() && !self.begun.contains(after) => Some(after),
             _ => None,
         }
+    }
+
+    /// Whether the first ready outcome is one that an earlier run has got.
+    #[must_use]
+    pub fn has_recorded_ready(&self) -> bool {
+        matches!(self.ready.first(), Some((Rank::Recorded { .. }, _)))
+    }
+
+    /// Ends a [wait](Next::WaitMs) of such an outcome, and returns whether there is one. The missing call is still required: its branch
+    /// may wait for a semaphore that this one holds.
+    pub fn let_overtake(&mut self) -> bool {
+        let Some(&(Rank::Recorded { .. }, call)) = self.ready.first() else { return false };
+        self.overtaker = Some(call);
+        true
     }
 
     /// Ends a [wait](Next::WaitMs). Returns the call that the handler has not made, if an earlier run has made it.

@@ -107,7 +107,7 @@ pub fn why(task: &Task, context: &WaitContext) -> Why {
         State::New | State::Done => Why::new(WaitCause::Nothing, "it is done", ""),
         State::Cancelled => Why::new(WaitCause::Nothing, &context.failure, ""),
         State::Dead | State::Parked => given_up(task, context),
-        State::Running => running(task, context),
+        State::Running if context.divergence.is_none() => running(task, context),
         State::Open => {
             let reason =
                 format!("its handler has left it open, and it fails in {left} unless it is completed");
@@ -121,7 +121,7 @@ pub fn why(task: &Task, context: &WaitContext) -> Why {
         )
         .ending(until),
         state if state.is_timed() && (1..=context.now).contains(&head.deadline) => due(task, context),
-        State::Waiting if let Some(divergence) = &context.divergence => Why::new(
+        State::Waiting | State::Running if let Some(divergence) = &context.divergence => Why::new(
             WaitCause::Diverged,
             divergence.clone(),
             format!(

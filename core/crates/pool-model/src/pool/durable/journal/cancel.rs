@@ -37,6 +37,8 @@ pub(super) struct Cancel {
     raised: Vec<SmolStr>,
     /// The calls whose errors the handler had got by then.
     earlier_failures: Vec<SmolStr>,
+    /// Whether it may have been compensating for one of them.
+    may_hit_compensation: bool,
     /// The last call that it had begun by then.
     last_call: CallId,
     /// Whether it has made a call since.
@@ -82,7 +84,7 @@ impl Journal {
     #[must_use]
     pub fn cancel_ends_wait(&self, wait: &Wait) -> bool {
         let is_child = |name: &SmolStr| self.kind_of(name) == Some(CheckpointKind::Call);
-        let may_await_compensation = || !self.failed_calls().is_empty() && wait.names.iter().any(is_child);
+        let may_await_compensation = || self.may_be_compensating() && wait.names.iter().any(is_child);
         // Another branch may end the handler, and this one would then never compensate.
         let joins_other_branch = || {
             self.is_workflow
@@ -101,6 +103,11 @@ impl Journal {
             }
             CheckpointKind::Sleep | CheckpointKind::Signal => false,
         })
+    }
+
+    /// A workflow that has gone far beyond its last error has handled it. Otherwise no cancel could ever stop it.
+    fn may_be_compensating(&self) -> bool {
+        !self.failed_calls().is_empty() && (!self.is_workflow || self.replay.may_be_undoing())
     }
 
     fn failed_calls(&self) -> Vec<SmolStr> {
@@ -132,17 +139,14 @@ impl Journal {
         let calls = self.cancel.calls.iter().cloned().collect();
         self.replay.log(Event::Interrupted(Interruption { cancel_began: began, calls }));
         // Otherwise they may be compensations, and end with their parent.
-        if self.failed_calls().is_empty() {
-            self.unfinished_children().cloned().collect()
-        } else {
-            Vec::new()
-        }
+        if self.may_be_compensating() { Vec::new() } else { self.unfinished_children().cloned().collect() }
     }
 
     /// The handler gets the cancel from this call.
     pub fn raise_cancel(&mut self, name: &str) {
         if self.cancel.raised.is_empty() {
             self.cancel.earlier_failures = self.failed_calls();
+            self.cancel.may_hit_compensation = self.may_be_compensating();
             self.cancel.last_call = self.replay.last_call();
         }
         self.cancel.calls.remove(name);
@@ -216,10 +220,10 @@ impl Journal {
     /// The handler has failed with this line. Spares the steps that the cancel has hit, if they may have been compensations: it has
     /// made no call after them, or has gone on to fail with its earlier error. Returns whether it did.
     pub fn spare_compensations(&mut self, error: &str) -> bool {
-        let Cancel { calls, raised, earlier_failures, has_reacted, .. } = &self.cancel;
+        let Cancel { calls, raised, earlier_failures, has_reacted, may_hit_compensation, .. } = &self.cancel;
         let are_steps = raised.iter().all(|name| self.is_work(name));
         let is_earlier_error = earlier_failures.iter().any(|name| self.replay.is_blamed(name, error));
-        if earlier_failures.is_empty() || !are_steps || (*has_reacted && !is_earlier_error) {
+        if !are_steps || !(is_earlier_error || (*may_hit_compensation && !has_reacted)) {
             return false;
         }
         for name in raised.iter().chain(calls) {

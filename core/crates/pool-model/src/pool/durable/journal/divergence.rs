@@ -10,7 +10,7 @@ use ponos_model::error::quoted;
 use smol_str::{SmolStr, format_smolstr};
 
 use super::Journal;
-use crate::pool::checkpoint::{DIVERGENCE_PREFIX, acceptance_name};
+use crate::pool::checkpoint::{CheckpointKind, DIVERGENCE_PREFIX, acceptance_name};
 use crate::pool::durable::replay::events::Event;
 use crate::pool::durable::replay::markers::Marker;
 
@@ -41,6 +41,12 @@ pub(super) struct Path {
     count: usize,
     open: Option<OpenDivergence>,
     is_repaired: bool,
+    /// Whether an operator has accepted a divergence just before this run.
+    is_accepted: bool,
+    /// See [`Marker::CancelledCall`]. A name is removed when it is waived.
+    cancelled_calls: BTreeSet<SmolStr>,
+    /// See [`Marker::Unreadable`].
+    unreadable: BTreeSet<SmolStr>,
 }
 
 fn name_of(number: usize) -> SmolStr {
@@ -58,13 +64,19 @@ impl Journal {
     pub(super) fn load_path(&mut self) {
         self.path.is_repaired = last_repair(self.replay.events()).is_some();
         for event in self.replay.events() {
-            if let Some(Marker::Diverged(since)) = Marker::of(event) {
-                self.path.count += 1;
-                self.path.open = Some(OpenDivergence { name: name_of(self.path.count), since });
+            match Marker::of(event) {
+                Some(Marker::Diverged(since)) => {
+                    self.path.count += 1;
+                    self.path.open = Some(OpenDivergence { name: name_of(self.path.count), since });
+                }
+                Some(Marker::CancelledCall(name)) => drop(self.path.cancelled_calls.insert(name)),
+                Some(Marker::Unreadable(name)) => drop(self.path.unreadable.insert(name)),
+                _ => {}
             }
         }
         self.path.open.take_if(|open| self.checkpoints.contains_key(&open.name));
         if self.is_accepted() {
+            self.path.is_accepted = true;
             self.replay.leave_recorded_path(&self.checkpoints);
             self.unreached = BTreeSet::new();
         }
@@ -88,6 +100,49 @@ impl Journal {
     pub fn first_unreached(&self) -> Option<&SmolStr> {
         let order = |name: &&SmolStr| self.get(name).map(|stored| stored.checkpoint.order);
         self.replay.first_unasked().or_else(|| self.unreached.iter().min_by_key(order))
+    }
+
+    /// A call of an earlier run that a handler leaves out by ending now. A wait that an outcome has overtaken is none: it has lost a
+    /// race, and its branch need not get to it before the handler ends.
+    #[must_use]
+    pub fn first_skipped(&self) -> Option<&SmolStr> {
+        self.replay.first_unasked().or_else(|| {
+            let began = |name: &&SmolStr| self.get(name).map(|stored| stored.checkpoint.began);
+            let newest = self.unreached.iter().max_by_key(began)?;
+            let delivered = self.checkpoints.iter().filter(|(name, _)| self.replay.has_delivered(name));
+            let last_outcome = delivered.map(|(_, stored)| stored.checkpoint.outcome_time()).max();
+            (began(&newest) >= last_outcome).then_some(newest)
+        })
+    }
+
+    /// No longer requires the calls that an earlier run has cancelled. A replay has the winner of a race at once, and may cancel the
+    /// loser before that has made its call. Returns whether there were any.
+    pub fn waive_losers(&mut self) -> bool {
+        let children = std::mem::take(&mut self.path.cancelled_calls);
+        let abandoned = self.replay.waive_abandoned();
+        for name in children.iter().chain(&abandoned) {
+            self.replay.waive_beginning(name);
+            // The start of a child has had its effect, also if a later wait for it was cancelled.
+            if children.contains(name) || self.kind_of(name) != Some(CheckpointKind::Call) {
+                self.unreached.remove(name);
+            }
+        }
+        !children.is_empty() || !abandoned.is_empty()
+    }
+
+    /// Whether the handler gets the error of decoding this value, in place of a divergence. It does for a message that no run has got
+    /// before: otherwise any sender could stop the task. Later runs then get that error too.
+    pub fn admit_unreadable(&mut self, name: &str, is_message: bool) -> bool {
+        if self.path.unreadable.contains(name) {
+            return true;
+        }
+        let is_new = !self.is_behind() || (self.replay.is_live() && !self.replay.is_behind());
+        let is_admitted = self.path.is_accepted || (is_message && is_new);
+        if is_admitted {
+            self.path.unreadable.insert(name.into());
+            self.replay.log(Marker::Unreadable(name.into()).event());
+        }
+        is_admitted
     }
 
     /// How many calls of earlier runs this one has yet to make or to end.

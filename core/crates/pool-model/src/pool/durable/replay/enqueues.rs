@@ -45,12 +45,12 @@ impl Replay {
         })
     }
 
-    /// The task that this call has added in an earlier run.
-    pub fn take_enqueued(&mut self, fingerprint: u64) -> Option<TaskId> {
+    /// The task that this call has added in an earlier run. A call that `is_replayed` is known not to be new.
+    pub fn take_enqueued(&mut self, fingerprint: u64, is_replayed: bool) -> Option<TaskId> {
         let earlier = self.enqueued.get_mut(&fingerprint)?;
         let outside_functions = earlier.iter().position(|task| !task.is_beside_function);
         // Once the replay is over, a call that looks like one inside a stored function is a new call.
-        let position = outside_functions.or_else(|| (!self.is_live).then_some(0))?;
+        let position = outside_functions.or_else(|| (is_replayed || !self.is_live).then_some(0))?;
         earlier.remove(position).map(|task| task.id)
     }
 

@@ -27,6 +27,8 @@ pub(super) struct Failures {
     blamed: BTreeSet<SmolStr>,
     /// The names whose outcomes this run has got.
     outcomes: BTreeSet<SmolStr>,
+    /// How many of them it had at its last error.
+    outcomes_at_error: usize,
     /// The number of the last of them.
     last_outcome: u64,
     /// The functions that run again in the next run, whatever the handler has done after their errors.
@@ -52,6 +54,9 @@ impl Failures {
             self.outcomes.insert(name.clone());
             self.last_outcome = *number;
         } else if *end != CallEnd::Interrupted {
+            if end.is_failure() {
+                self.outcomes_at_error = self.outcomes.len() + 1;
+            }
             self.errors.push(CallError { name: name.clone(), number: *number, end: *end });
         }
     }
@@ -65,6 +70,18 @@ impl Replay {
     /// The handler fails with the error of this call.
     pub fn blame(&mut self, name: &str) {
         self.failures.blamed.insert(name.into());
+    }
+
+    /// The outcome that the handler has just got is an error.
+    pub(crate) fn note_stored_error(&mut self) {
+        self.failures.outcomes_at_error = self.failures.outcomes.len();
+    }
+
+    /// Whether the handler may still be undoing its work because of its last error. That takes at most one call for each call up to
+    /// the error, and one more to tell someone.
+    #[must_use]
+    pub fn may_be_undoing(&self) -> bool {
+        self.failures.outcomes.len() <= 2 * self.failures.outcomes_at_error
     }
 
     /// Whether this run or an earlier one has got the outcome of this checkpoint.

@@ -18,6 +18,10 @@ pub enum Marker {
     Diverged(u64),
     /// An operator has changed the path. A replay need not reach the checkpoints that began up to this time.
     Repaired(u64),
+    /// The handler has cancelled the call that may have started this child.
+    CancelledCall(SmolStr),
+    /// The handler has got the error of decoding this value.
+    Unreadable(SmolStr),
 }
 
 impl Marker {
@@ -31,6 +35,8 @@ impl Marker {
             "blamed" => Some(Self::Blamed(fields.map(SmolStr::new).collect())),
             "diverged" => fields.next()?.parse().ok().map(Self::Diverged),
             "repaired" => fields.next()?.parse().ok().map(Self::Repaired),
+            "cancelled call" => fields.next().map(|name| Self::CancelledCall(name.into())),
+            "unreadable" => fields.next().map(|name| Self::Unreadable(name.into())),
             _ => None,
         }
     }
@@ -45,6 +51,8 @@ impl Marker {
             }
             Self::Diverged(time) => format_smolstr!("\0diverged\0{time}"),
             Self::Repaired(time) => format_smolstr!("\0repaired\0{time}"),
+            Self::CancelledCall(name) => format_smolstr!("\0cancelled call\0{name}"),
+            Self::Unreadable(name) => format_smolstr!("\0unreadable\0{name}"),
         })
     }
 }
