@@ -103,11 +103,17 @@ pub fn why(task: &Task, context: &WaitContext) -> Why {
     let (head, id) = (&task.head, quoted(&task.id));
     let (left, until) = (rounded(head.at.saturating_sub(context.now)), Deadline::new(head.at));
     let run_now = format!("wait, or run the task {id} now");
+    let diverged = |divergence: &str| {
+        let remedy = format!(
+            "deploy code that makes the recorded calls; or retry the task {id} and accept its divergence"
+        );
+        Why::new(WaitCause::Diverged, divergence, remedy)
+    };
     match head.state {
         State::New | State::Done => Why::new(WaitCause::Nothing, "it is done", ""),
         State::Cancelled => Why::new(WaitCause::Nothing, &context.failure, ""),
         State::Dead | State::Parked => given_up(task, context),
-        State::Running if context.divergence.is_none() => running(task, context),
+        State::Running => context.divergence.as_deref().map_or_else(|| running(task, context), diverged),
         State::Open => {
             let reason =
                 format!("its handler has left it open, and it fails in {left} unless it is completed");
@@ -121,13 +127,7 @@ pub fn why(task: &Task, context: &WaitContext) -> Why {
         )
         .ending(until),
         state if state.is_timed() && (1..=context.now).contains(&head.deadline) => due(task, context),
-        State::Waiting | State::Running if let Some(divergence) = &context.divergence => Why::new(
-            WaitCause::Diverged,
-            divergence.clone(),
-            format!(
-                "deploy code that makes the recorded calls; or retry the task {id} and accept its divergence"
-            ),
-        ),
+        State::Waiting if let Some(divergence) = &context.divergence => diverged(divergence),
         State::Waiting if head.at > context.now => suspended(task, context),
         State::Delayed if head.at > context.now => {
             Why::new(WaitCause::Delay, format!("its delay ends in {left}"), run_now).ending(until)

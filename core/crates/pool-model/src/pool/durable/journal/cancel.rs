@@ -86,12 +86,9 @@ impl Journal {
         let is_child = |name: &SmolStr| self.kind_of(name) == Some(CheckpointKind::Call);
         let may_await_compensation = || self.may_be_compensating() && wait.names.iter().any(is_child);
         // Another branch may end the handler, and this one would then never compensate.
-        let joins_other_branch = || {
-            self.is_workflow
-                && !self.cancel.calls.is_empty()
-                && !wait.names.iter().any(|name| self.is_spared(name))
-        };
-        self.is_cancel_pending() && !wait.is_spared && (!may_await_compensation() || joins_other_branch())
+        let joins_other_branch = self.is_workflow && !self.cancel.calls.is_empty();
+        let is_spared = || wait.is_spared || wait.names.iter().any(|name| self.is_spared(name));
+        self.is_cancel_pending() && !is_spared() && (joins_other_branch || !may_await_compensation())
     }
 
     /// Whether this call is a step, or waits for a child.
