@@ -281,10 +281,13 @@ class _Copier:
         for name in stored["classes"]:
             with suppress(Exception):  # then its base is the nearest
                 kind = self._loaded(name, Exception, asyncio.CancelledError)
-                try:
-                    return _validation_error(kind, fields) if name == VALIDATION_ERROR else _copy(kind, text, fields)
-                except Exception:
-                    _warn_of_lost_class(name)
+                with suppress(Exception):
+                    return (
+                        _validation_error(kind, fields)
+                        if name == VALIDATION_ERROR
+                        else _copy(kind, text, fields)
+                    )
+                _warn_of_lost_class(name)
         raise LookupError(text)
 
     def _fields(self, stored: dict[str, Any]) -> dict[str, Any]:
@@ -354,7 +357,8 @@ def _validation_error(kind: Any, fields: dict[str, Any]) -> BaseException:
     """It lacks the input, which may hold secrets."""
     custom = sys.modules["pydantic_core"].PydanticCustomError
     details = [
-        {"type": custom(each["type"], each["msg"]), "loc": each["loc"], "input": None} for each in fields["details"]
+        {"type": custom(each["type"], each["msg"]), "loc": each["loc"], "input": None}
+        for each in fields["details"]
     ]
     error: BaseException = kind.from_exception_data(fields["title"], details, hide_input=True)
     return error
