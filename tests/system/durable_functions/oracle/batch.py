@@ -30,13 +30,15 @@ PROGRAM_KINDS = ("program", "compensating program")
 
 
 class Batch:
+    worker_class = WorkerProcess
+
     def __init__(self, language: str, cases: list[Case], url: str, folder: Path) -> None:
         self.cases = cases
         self.url = url
         self.pool_name = f"{language}-{folder.name}"
         self.disturbance, self.is_full = cases[0].setting
         self.lease_seconds = 2 if self.disturbance == "killed" else 60
-        self.worker = WorkerProcess(language, [case.program for case in cases], folder)
+        self.worker = self.worker_class(language, [case.program for case in cases], folder)
         self.kills = 0
         self.last_news = self.last_search = time.monotonic()
         self.known: set[tuple[int, str, str]] = set()

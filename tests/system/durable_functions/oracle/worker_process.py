@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from ponos_testing.paths import INSTALLED
+from ponos_testing.processes import Command
 
 from .cases import Event
 from .generator import Program
@@ -22,13 +23,17 @@ class WorkerProcess:
     """The journal is a file, so a kill loses no line."""
 
     def __init__(self, language: str, programs: list[Program], folder: Path) -> None:
-        self._language = language
         self._folder = folder
         self._bytes_read = 0
+        self._command = self.prepare(language, programs)
+
+    def prepare(self, language: str, programs: list[Program]) -> Command:
+        folder = self._folder
         shutil.copytree(Path(__file__).with_name("workers"), folder, dirs_exist_ok=True)
         (folder / "node_modules").symlink_to(NODE_MODULES)
         sources = dict.fromkeys(program.source for program in programs)
         (folder / MODULES[language]).write_text(render(language, "module", programs="\n\n".join(sources)))
+        return COMMANDS[language]
 
     def start(self, plan: dict[str, object]) -> None:
         (self._folder / "plan.json").write_text(json.dumps(plan))
@@ -36,7 +41,7 @@ class WorkerProcess:
             # A kill may have left half a line.
             journal.truncate(self._bytes_read)
             self._child = subprocess.Popen(
-                COMMANDS[self._language], cwd=self._folder, stdin=subprocess.PIPE, stdout=journal, stderr=log
+                self._command, cwd=self._folder, stdin=subprocess.PIPE, stdout=journal, stderr=log
             )
 
     def drain(self) -> None:

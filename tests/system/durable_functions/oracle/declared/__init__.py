@@ -1,0 +1,1 @@
+"""The oracle of declared workflows. `test_oracle_of_workflows.py` describes it."""
