@@ -1,5 +1,6 @@
 """Random edits of a program's code, for a deploy during one of its waits."""
 
+import itertools
 from collections.abc import Iterator
 from copy import deepcopy
 from random import Random
@@ -26,8 +27,10 @@ def drawn_program(seed: int, number: int) -> Program:
 def with_wait_for_deploy(code: Block, random: Random) -> Block:
     code = deepcopy(code)
     nested = [block for block in blocks_of(code) if block[0].shape != "offer"]
-    block = random.choice([code, random.choice(nested)])
-    block.insert(random.choice(places_in(block)), Node("signal", DEPLOY, DEPLOY, possible=[DEPLOY]))
+    block = random.choice([code, code, random.choice(nested)])
+    first_round = itertools.takewhile(lambda at: at == 0 or block[at - 1].shape != "again", places_in(block))
+    # A late place has more calls before it that an edit can hit.
+    block.insert(max(random.choices(list(first_round), k=2)), Node("signal", DEPLOY, DEPLOY, possible=[DEPLOY]))
     return code
 
 

@@ -2,6 +2,7 @@
 
 import enum
 import json
+from collections import UserDict
 
 
 class Record(dict):
@@ -23,7 +24,7 @@ class CardError(Exception):
 class Response:
     def __init__(self, status_code, body):
         self.status_code = status_code
-        self.headers = {"retry-after": "7", "set-cookie": "session=1"}
+        self.headers = UserDict({"retry-after": "7", "set-cookie": "session=1"})
         self._content = json.dumps(body).encode()
 
     @property
