@@ -44,6 +44,10 @@ class Batch(batch.Batch):
         self.obstacles: dict[tuple[int, str], ponos.sync.Task] = {}
         #: The numbers of the cases that wait for the deploy.
         self.held: set[int] = set()
+        #: Those that have come to rest by a stop. Ponos tries them again from time to time.
+        self.diverged: set[int] = set()
+        #: Those whose end is known.
+        self.collected: set[int] = set()
 
     def run(self) -> None:
         with self.server:
@@ -92,15 +96,25 @@ class Batch(batch.Batch):
             for number in self.held:
                 self.signal(number, f"0/{DEPLOY}")
             self.follow_again()
-            self.note_stops()
-            self.deploy("mend")
-            self.follow_again()
+            self.mend()
         elif "snapshot" in self.marks and "loss" not in self.marks:
             self.lose_writes()
             self.follow_again()
 
+    def mend(self) -> None:
+        """The tasks that have stopped get their old code back. One that hangs must not meet that."""
+        self.collect()
+        for number, case in enumerate(self.cases):
+            if not case.stop:
+                self.collected.add(number)
+            if not case.stop and case.state in LIVE_STATES:
+                self.tasks[number].delete()
+        self.deploy("mend")
+        self.follow_again()
+
     def follow_again(self) -> None:
         self.unfinished = list(self.tasks)
+        self.diverged.clear()
         super().follow()
 
     def deploy(self, mark: str) -> None:
@@ -117,10 +131,14 @@ class Batch(batch.Batch):
         )
 
     def is_at_rest(self, number: int) -> bool:
-        state = self.tasks[number].info().state
-        if state == "diverged" and self.marks[-1:] == ["mend"]:
-            case = self.cases[number]
-            return any(event.what == "run" for event in case.events[case.index_of("mend") :])
+        if number in self.collected:
+            return True
+        case, state = self.cases[number], self.tasks[number].info().state
+        if state == "diverged":
+            has_run = any(event.what == "run" for event in case.events[case.index_of("mend") :])
+            if "mend" in self.marks and not has_run:
+                return False
+            self.diverged.add(number)
         waits_for_deploy = number in self.held and not self.marks and state == "waiting"
         return waits_for_deploy or state not in LIVE_STATES
 
@@ -211,20 +229,20 @@ class Batch(batch.Batch):
         until(answers, "the restarted server")
         self.last_news = time.monotonic()
 
-    def note_stops(self) -> None:
-        """The log also has those that are over."""
+    def collect(self) -> None:
+        # The log also has the stops that are over.
         lines = self.worker.divergences()
-        for case, task in zip(self.cases, self.tasks, strict=True):
+        for number, (case, task) in enumerate(zip(self.cases, self.tasks, strict=True)):
+            if number in self.collected:
+                continue
             info = task.info()
             logged = next((line for line in lines if task.id in line), "")
             case.stop = case.stop or (str(info.error) if info.state == "diverged" else logged)
-
-    def collect(self) -> None:
-        self.note_stops()
-        for case, task in zip(self.cases, self.tasks, strict=True):
-            info = task.info()
-            case.state = info.state
+            case.state = "diverged" if number in self.diverged and info.state in LIVE_STATES else info.state
             case.result = task.result() if info.state == "done" else info.error
+        self.note_children_left()
+
+    def note_children_left(self) -> None:
         for state in LIVE_STATES:
             for child in self.pool.find(state=state, kind="endless child", max=len(self.tasks)).tasks:
                 case = self.cases[self.pool.task(child.id).payload()["case"]]

@@ -30,7 +30,9 @@ def with_wait_for_deploy(code: Block, random: Random) -> Block:
     block = random.choice([code, code, random.choice(nested)])
     first_round = itertools.takewhile(lambda at: at == 0 or block[at - 1].shape != "again", places_in(block))
     # A late place has more calls before it that an edit can hit.
-    block.insert(max(random.choices(list(first_round), k=2)), Node("signal", DEPLOY, DEPLOY, possible=[DEPLOY]))
+    block.insert(
+        max(random.choices(list(first_round), k=2)), Node("signal", DEPLOY, DEPLOY, possible=[DEPLOY])
+    )
     return code
 
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -139,7 +140,7 @@ func (r *run) undo(ctx context.Context, n node) error {
 	if err := r.see(ctx, n.Name, cause); err != nil {
 		return err
 	}
-	return errors.Join(failure, r.block(ctx, n.Blocks[0]))
+	return cmp.Or(r.block(ctx, n.Blocks[0]), failure)
 }
 
 func (r *run) outcome(ctx context.Context, n node) (string, error) {
