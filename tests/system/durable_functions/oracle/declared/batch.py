@@ -102,15 +102,14 @@ class Batch(batch.Batch):
             self.follow_again()
 
     def mend(self) -> None:
-        """The tasks that have stopped get their old code back. One that hangs must not meet that."""
+        """The tasks that have stopped get their old code back. The others are judged as they are now."""
         self.collect()
-        for number, case in enumerate(self.cases):
-            if not case.stop:
-                self.collected.add(number)
-            if not case.stop and case.state in LIVE_STATES:
-                self.tasks[number].delete()
+        self.collected = {number for number, case in enumerate(self.cases) if not case.stop}
         self.deploy("mend")
         self.follow_again()
+        self.read_journal()
+        for case in (self.cases[number] for number in self.collected):
+            del case.events[case.index_of("mend") :]
 
     def follow_again(self) -> None:
         self.unfinished = list(self.tasks)
