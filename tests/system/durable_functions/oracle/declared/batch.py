@@ -208,6 +208,7 @@ class Batch(batch.Batch):
         self.start_server()
         self.unfinished = list(self.tasks)
         self.known.clear()
+        self.kept_signals.clear()
         for number, case in enumerate(self.cases):
             for key in self.keys_to_send_again(case):
                 self.signal(number, key)

@@ -134,7 +134,7 @@ func (r *run) undo(ctx context.Context, n node) error {
 	if n.Shape == "compensate" && errors.Is(failure, ponos.ErrTaskCancelled) {
 		cause = r.job.CancelCause()
 	}
-	if cause == "" {
+	if cause == "" || errors.Is(failure, ponos.ErrSuspended) {
 		return failure
 	}
 	if err := r.see(ctx, n.Name, cause); err != nil {
