@@ -27,6 +27,7 @@ class Node:
     ms: int = 0
     #: Zero is none.
     timeout_ms: int = 0
+    #: A step with 9 also has a `retry_if` that rules out the retry of a library's error.
     retries: int | None = None
     #: Whether `job.rename` comes before the call.
     declares_rename: bool = False

@@ -97,7 +97,6 @@ class Generator:
 
     def failing_step(self) -> Node:
         family, code = self.random.choice(ERROR_FAMILIES), self.random.choice(ERROR_CODES)
-        # A step with more retries than its task rules them out by `retry_if`.
         retries = self.random.choice([None, 0, 1, 9])
         return self.call("step", variant=family, value=code, retries=retries, possible=[f"{family} {code}"])
 

@@ -26,7 +26,7 @@ def tries_of(call: Node) -> int:
         return 1
     if call.retries is None:
         return 1 + TASK_RETRIES
-    return 1 if call.retries > TASK_RETRIES else 1 + call.retries
+    return 1 if call.retries == 9 else 1 + call.retries
 
 
 class Prediction:
