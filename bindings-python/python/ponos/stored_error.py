@@ -14,7 +14,6 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
-from functools import cache
 from inspect import isdatadescriptor
 from itertools import islice
 from types import BuiltinFunctionType, MemberDescriptorType, SimpleNamespace
@@ -345,8 +344,13 @@ class _Copier:
         return next((value for value in self._local_values() if id(value) in found), newest)
 
 
-@cache
+_lost_classes: set[str] = set()
+
+
 def _warn_of_lost_class(name: str) -> None:
+    if name in _lost_classes:
+        return
+    _lost_classes.add(name)
     logger("ponos").warning(
         "the copy of a step's error cannot have the class %s, and has its base: catch it in the step, and raise an error of your own",
         name,

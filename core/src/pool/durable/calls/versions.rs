@@ -73,6 +73,8 @@ impl Job {
         value: Bytes,
     ) -> Result<ponos_pool_model::pool::checkpoint::Stored> {
         self.check_total_size(name, value.len())?;
+        // Otherwise another branch that passes a cancel on would end the handler before this one has compensated.
+        let _no_suspension = self.work(name)?;
         self.store_events().await?;
         self.record(name, Checkpoint { among: UNORDERED.encode(), ..self.done() }, value).await
     }
