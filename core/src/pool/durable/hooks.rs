@@ -29,8 +29,7 @@ impl DurableHooks for Run {
     async fn load_journal(&self, runner: &Runner) -> Result<()> {
         // A task may have signals before its first run.
         if self.task.head.starts > 1 || !self.task.is_resident() {
-            let mut journal = Journal::new(runner.read_journal(&self.task).await?);
-            journal.is_workflow = runner.is_workflow(self);
+            let journal = Journal::new(runner.read_journal(&self.task).await?);
             if journal.has_limits() {
                 self.hold_test_clock();
             }
@@ -42,6 +41,7 @@ impl DurableHooks for Run {
 
     async fn before_handler(self: &Arc<Self>, runner: &Arc<Runner>) -> Result<()> {
         if runner.handlers.compensates(&self.task.spec.kind) && !self.task.is_resident() {
+            self.journal().is_workflow = runner.is_workflow(self);
             Box::pin(runner.write_part(self, part::COMPENSATES, "1".into())).await?;
             // Its cancel comes as an update.
             Job::new(runner.clone(), self.clone()).start_following();
