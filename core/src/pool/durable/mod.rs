@@ -19,6 +19,5 @@ mod records;
 mod signals;
 mod state;
 pub(crate) mod suspension;
-mod tokens;
 mod workflow;
 mod writes;

@@ -9,5 +9,6 @@ mod messages;
 pub(crate) mod once;
 pub(super) mod refusals;
 mod step_retries;
+mod tokens;
 mod versions;
 mod waits;

@@ -26,7 +26,7 @@ impl Job {
     }
 
     /// The seed for the tokens of a child. `None` while a worker may run it that would not use the seed.
-    pub(super) async fn seed_of_child(&self, name: &str, kind: &str) -> Option<TokenSeed> {
+    pub(in crate::pool::durable) async fn seed_of_child(&self, name: &str, kind: &str) -> Option<TokenSeed> {
         let token = self.token_of(name);
         if self.runner.has_older_workers().await {
             return None;
@@ -45,7 +45,7 @@ impl Job {
 }
 
 impl Runner {
-    pub(super) fn token_of(&self, run: &Run, name: &str) -> String {
+    pub(in crate::pool::durable) fn token_of(&self, run: &Run, name: &str) -> String {
         run.durable.has_used_token.store(true, Ordering::Relaxed);
         if let Some(seed) = run.token_seed() {
             return format!(
@@ -59,12 +59,12 @@ impl Runner {
         format!("{:x}-{:016x}", run.task.head.order, hash::stable(&identity))
     }
 
-    pub(super) fn new_seed(&self, source: &[u8]) -> TokenSeed {
+    pub(in crate::pool::durable) fn new_seed(&self, source: &[u8]) -> TokenSeed {
         TokenSeed { hash: hash::stable(source), issued_at: self.pool.shared.engine.now(), end: 0 }
     }
 
     /// Whether the pool may have a worker that knows neither seeds nor carried messages.
-    pub(super) async fn has_older_workers(&self) -> bool {
+    pub(in crate::pool::durable) async fn has_older_workers(&self) -> bool {
         let known = &self.supervisor.durable.has_older_workers;
         let last = *known.lock();
         if let Some((has_older, _)) = last.filter(|(_, read_at)| time::since(*read_at) < RELEASES_VALID_FOR) {
@@ -81,7 +81,7 @@ impl Runner {
 
 impl Run {
     /// The seed of its round, or else that from its parent.
-    pub(super) fn token_seed(&self) -> Option<TokenSeed> {
+    pub(in crate::pool::durable) fn token_seed(&self) -> Option<TokenSeed> {
         let carried = self.durable.carried.lock().seed;
         carried.or_else(|| self.task.token_seed()).filter(|seed| seed.is_for(&self.task))
     }
