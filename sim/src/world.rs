@@ -288,6 +288,13 @@ impl World {
     }
 
     fn deliver(&mut self, id: LineId, now: u64) {
+        let Some(server) = self.proxy.held.get(&id).map(|held| held.server) else { return };
+        // A server that is stopped reads nothing. Otherwise it would take a write that its failover then loses.
+        let thaws_at = self.servers.nodes[server].frozen;
+        if now < thaws_at {
+            self.plan.insert((thaws_at + 1, usize::MAX - id as usize), Planned::Delivers(id));
+            return;
+        }
         let Some(held) = self.proxy.held.remove(&id) else { return };
         let clock = self.servers.clock(now);
         let server = self.servers.server(held.server);
