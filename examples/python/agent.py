@@ -55,6 +55,7 @@ async def main() -> None:
                     await task.notify("approvals", True)
                 elif token.endswith("."):
                     break
+            await task.result()
 
 
 asyncio.run(main())

@@ -151,8 +151,8 @@ async def test_a_child_that_was_replaced_by_another_step_is_not_retried(shop, lo
     (problem,) = await shop.problems()
     (child,) = (await shop.pool.find(state="dead")).tasks
     assert f'delete the task "{child.id}"' in problem["remedy"]
-    code, _, notes = await shop.command("retry", "orders", child.id)
-    assert code == 1
+    code, _, notes = await shop.command("retry", "orders", child.id, "--dry-run")
+    assert (code, (await shop.pool.task(child.id).info()).state) == (0, "dead")
     assert "has gone on or ended without it" in notes
     await shop.pool.task(child.id).delete()
     assert await shop.problems() == []
@@ -167,8 +167,8 @@ async def test_an_error_that_a_step_has_followed_is_retried_only_on_request(shop
     assert not [problem for problem in await shop.problems() if "delete" in problem["remedy"]]
     await task.resume()
     await until_state(task, "dead")
-    code, _, notes = await shop.command("retry", "orders", task.id, "--from", "pay")
-    assert code == 1
+    code, _, notes = await shop.command("retry", "orders", task.id, "--from", "pay", "--dry-run")
+    assert (code, (await task.info()).state) == (0, "dead")
     assert 'repeats 1 finished step ("react")' in notes
     await shop.retry("--kind", "order", *flags, "--yes")
     await task.result()
@@ -196,8 +196,7 @@ async def test_a_deleted_child_is_started_anew_only_by_its_name(shop, local_url)
     await shop.pool.delete_where(state="dead", kind="label")
     assert 'which repeats its steps, forget "label"' in (await task.why()).remedy
     shop.down = set()
-    assert (await shop.command("retry", "orders", task.id, "--forget", "label"))[0] == 1
-    await shop.retry(task.id, "--forget", "label", "--yes")
+    assert '"label"' in await shop.retry(task.id, "--forget", "label")
     await task.result()
     assert shop.steps_done() == {"pack": 1, "weigh": 2, "print": 1}
 
@@ -241,13 +240,13 @@ async def test_a_cancel_is_undone_down_through_the_children(shop, engine):
 
 
 @in_shop
-async def test_without_a_record_the_command_asks_before_it_undoes_a_cancel(shop, local_url):
+async def test_without_a_record_a_dry_run_warns_of_undoing_a_cancel(shop, local_url):
     await shop.pool.work(three_generations(shop), keep_record_bytes=0)
     order = await shop.pool.enqueue("order", 1)
     await until_state(order, "waiting")
     await order.cancel()
-    code, _, notes = await shop.command("retry", "orders", order.id)
-    assert code == 1
+    code, _, notes = await shop.command("retry", "orders", order.id, "--dry-run")
+    assert code == 0
     assert "begins anew" in notes
     assert shop.steps_done() == {"charge": 1}
 

@@ -38,7 +38,8 @@ const handlers = {
 
 const client = await open(PLAN.url);
 const pool = await client.pool(PLAN.pool, { codec: json(), slots: PLAN.slots, leaseMs: PLAN.lease * 1000 });
-const defaults = { "compensating program": { compensates: true } };
+// Otherwise a cancelled handler may begin a step to clean up.
+const defaults = { program: { exactReplay: true }, "compensating program": { compensates: true } };
 const options = { concurrency: PLAN.concurrency, graceMs: 600_000, defaults };
 let worker = await pool.work(handlers, options);
 for await (const _ of createInterface({ input: process.stdin })) {

@@ -47,7 +47,8 @@ async def detached_child(job):
     await mail(job)
 
 
-DEFAULTS = {"compensating program": {"compensates": True}}
+# Otherwise a cancelled handler may begin a step to clean up.
+DEFAULTS = {"program": {"exact_replay": True}, "compensating program": {"compensates": True}}
 HANDLERS = {
     "program": program,
     "compensating program": program,
