@@ -30,9 +30,6 @@ async def agent(output: ponos.Stream[str], job: ponos.Job[str]) -> None:
             tokens.append(token)
         return " ".join(tokens)
 
-    async def refund() -> str:
-        return "refunded"  # stands for a tool
-
     history = [job.payload]
     while True:
         turn = f"turn-{len(history)}"
@@ -40,7 +37,8 @@ async def agent(output: ponos.Stream[str], job: ponos.Job[str]) -> None:
         if not text.endswith("?"):
             return
         is_approved = await job.next_message("approvals", type=bool)
-        history += [text, await job.once(f"{turn}-refund", refund) if is_approved else "refused"]
+        # The lambda stands for a tool.
+        history += [text, await job.once(f"{turn}-refund", lambda: "refunded") if is_approved else "refused"]
 
 
 async def main() -> None:

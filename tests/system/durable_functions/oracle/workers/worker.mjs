@@ -39,7 +39,11 @@ const handlers = {
 const client = await open(PLAN.url);
 const pool = await client.pool(PLAN.pool, { codec: json(), slots: PLAN.slots, leaseMs: PLAN.lease * 1000 });
 // Otherwise a cancelled handler may begin a step to clean up.
-const defaults = { program: { exactReplay: true }, "compensating program": { compensates: true } };
+const defaults = {
+  program: { exactReplay: true },
+  child: { exactReplay: true },
+  "compensating program": { compensates: true },
+};
 const options = { concurrency: PLAN.concurrency, graceMs: 600_000, defaults };
 let worker = await pool.work(handlers, options);
 for await (const _ of createInterface({ input: process.stdin })) {

@@ -48,7 +48,11 @@ async def detached_child(job):
 
 
 # Otherwise a cancelled handler may begin a step to clean up.
-DEFAULTS = {"program": {"exact_replay": True}, "compensating program": {"compensates": True}}
+DEFAULTS = {
+    "program": {"exact_replay": True},
+    "child": {"exact_replay": True},
+    "compensating program": {"compensates": True},
+}
 HANDLERS = {
     "program": program,
     "compensating program": program,
