@@ -37,8 +37,8 @@ async def agent(output: ponos.Stream[str], job: ponos.Job[str]) -> None:
         if not text.endswith("?"):
             return
         is_approved = await job.next_message("approvals", type=bool)
-        # The lambda stands for a tool.
-        history += [text, await job.once(f"{turn}-refund", lambda: "refunded") if is_approved else "refused"]
+        refund = partial(asyncio.sleep, 0, "refunded")  # stands for a tool
+        history += [text, await job.once(f"{turn}-refund", refund) if is_approved else "refused"]
 
 
 async def main() -> None:
