@@ -37,8 +37,11 @@ async def agent(output: ponos.Stream[str], job: ponos.Job[str]) -> None:
         if not text.endswith("?"):
             return
         is_approved = await job.next_message("approvals", type=bool)
-        refund = partial(asyncio.sleep, 0, "refunded")  # stands for a tool
-        history += [text, await job.once(f"{turn}-refund", refund) if is_approved else "refused"]
+        tool = f"{turn}-refund"  # the sleep stands for it
+        history += [
+            text,
+            await job.once(tool, lambda: asyncio.sleep(0, "refunded")) if is_approved else "refused",
+        ]
 
 
 async def main() -> None:
