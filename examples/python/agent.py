@@ -37,11 +37,9 @@ async def agent(output: ponos.Stream[str], job: ponos.Job[str]) -> None:
         if not text.endswith("?"):
             return
         is_approved = await job.next_message("approvals", type=bool)
-        tool = f"{turn}-refund"  # the sleep stands for it
-        history += [
-            text,
-            await job.once(tool, lambda: asyncio.sleep(0, "refunded")) if is_approved else "refused",
-        ]
+        if is_approved:  # the sleep stands for a tool
+            await job.once(f"{turn}-refund", lambda: asyncio.sleep(0))
+        history += [text, "refunded" if is_approved else "refused"]
 
 
 async def main() -> None:
