@@ -583,19 +583,3 @@ fn a_cancel_stops_a_workflow_that_has_gone_on_after_a_caught_error() {
         Ok(())
     });
 }
-
-#[test]
-fn stored_steps_may_be_asked_for_in_another_order() {
-    async fn order(job: Job, world: World) -> Result<()> {
-        let names = if world.effects().is_empty() { ["a", "b", "c"] } else { ["c", "b", "a"] };
-        for name in names {
-            world.step(&job, name).await?;
-        }
-        first_code(job, world).await
-    }
-    on_each_engine(0, async |[client, _], _| {
-        let effects = effects_through_a_replay(&client.pool("p").await?, order).await?;
-        assert_eq!(effects, ["a", "b", "c", "charge", "ship"]);
-        Ok(())
-    });
-}

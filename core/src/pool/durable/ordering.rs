@@ -279,7 +279,7 @@ impl Job {
     fn pass_over(&self) {
         if self.is_workflow() && self.run.journal().replay.missing_call().is_some() {
             let mut journal = self.run.journal();
-            if journal.waive_losers() || journal.replay.let_overtake() {
+            if journal.waive_losers() {
                 return;
             }
             let last_begun = journal.replay.last_begun().clone();

@@ -69,10 +69,10 @@ impl Job {
                 still_ms = 0;
                 continue;
             }
-            // A recorded outcome that waits for its turn will be let through.
-            if still_ms >= limit_ms && !self.run.journal().replay.has_recorded_ready() {
+            if still_ms >= limit_ms {
                 if self.run.journal().waive_losers() {
                     self.run.durable.wakers.order.notify_one();
+                    still_ms = 0;
                     continue;
                 }
                 self.diverge_at(&format!("begins {}", quoted(name)));

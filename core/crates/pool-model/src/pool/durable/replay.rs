@@ -94,8 +94,6 @@ pub struct Replay {
     arrivals: BTreeMap<SmolStr, Rank>,
     open: BTreeMap<CallId, OpenCall>,
     ready: BTreeSet<(Rank, CallId)>,
-    /// The last call that was [let through](Self::let_overtake).
-    overtaker: Option<CallId>,
     last_call: CallId,
     begun: BTreeSet<SmolStr>,
     last_begun: SmolStr,
@@ -292,8 +290,7 @@ impl Replay {
     pub fn next(&self) -> Next {
         let Some(&(rank, call)) = self.ready.first() else { return Next::Nothing };
         if self.missing_call().is_some() {
-            let is_reordered = self.overtaker.is_some() && self.has_recorded_ready();
-            Next::WaitMs(if is_reordered { OPTIONAL_CALL_MS } else { self.catch_up_ms() })
+            Next::WaitMs(self.catch_up_ms())
         } else if self.optional.first().is_some_and(|(other, _)| *other < rank) {
             Next::WaitMs(OPTIONAL_CALL_MS)
         } else if self.is_unsettled {
@@ -354,7 +351,7 @@ impl Replay {
     /// The call that an earlier run has made before it got the first of the ready outcomes.
     #[must_use]
     pub fn missing_call(&self) -> Option<&SmolStr> {
-        let (rank, call) = self.ready.first().filter(|(_, call)| self.overtaker != Some(*call))?;
+        let (rank, call) = self.ready.first()?;
         let (&number, name) = self.required.first_key_value()?;
         let after = &self.open[call].delivery.after;
         match (Rank::Recorded { number }).cmp(rank) {
@@ -362,20 +359,6 @@ impl Replay {
             std::cmp::Ordering::Equal if !after.is_empty() && !self.begun.contains(after) => Some(after),
             _ => None,
         }
-    }
-
-    /// Whether the first ready outcome is one that an earlier run has got.
-    #[must_use]
-    pub fn has_recorded_ready(&self) -> bool {
-        matches!(self.ready.first(), Some((Rank::Recorded { .. }, _)))
-    }
-
-    /// Ends a [wait](Next::WaitMs) of such an outcome, and returns whether there is one. The missing call is still required: its branch
-    /// may wait for a semaphore that this one holds.
-    pub fn let_overtake(&mut self) -> bool {
-        let Some(&(Rank::Recorded { .. }, call)) = self.ready.first() else { return false };
-        self.overtaker = Some(call);
-        true
     }
 
     /// Ends a [wait](Next::WaitMs). Returns the call that the handler has not made, if an earlier run has made it.
