@@ -214,8 +214,7 @@ class Generator:
         call = self.call(self.random.choice(["step", "call"]), name=self.name("timed"), timeout_ms=HOUR_MS)
         if self.random.random() < 0.75:
             call.timeout_ms, call.retries = self.short_ms(), 0
-            # The last error of a step with retries is a stored one.
-            call.possible.append("conflict" if call.shape == "step" else "timeout")
+            call.possible.append("timeout")
         return [call, self.decision(call.name, call.effect)]
 
     def own_timeout(self) -> Block:
