@@ -29,7 +29,7 @@ def encode_any(codec: Checked[Any], value: object) -> bytes:
         return data
     if codec.is_json:
         return data + CHANGED
-    # The bytes of a codec of the program have no room for a mark, so its sender is told.
+    # A custom codec cannot store a type marker, so the sender gets a warning.
     warn_once(
         f"the codec {codec.name!r} refuses a {type(value).__name__}, which is sent in its plain form: "
         "it arrives changed unless its receiver gives `type`"

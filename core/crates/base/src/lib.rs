@@ -1,4 +1,4 @@
-//! What every driver of Ponos takes from its process: the clock and retries by it, tasks, settings (URLs and text files) and metrics.
+//! The runtime services of all drivers: the clock, retries, tasks, settings (URLs and text files) and metrics.
 //!
 //! Only what the crate `ponos` re-exports is public API, so only that needs docs.
 #![allow(missing_docs, reason = "most items are public only for the other crates of Ponos")]

@@ -26,7 +26,7 @@ pub(super) struct Permit {
 }
 
 impl Backpressure {
-    /// Takes a permit for a call of so many bytes, if there is room.
+    /// Takes a permit for a call of this size, unless that exceeds the capacity.
     pub(super) fn enter(self: &Arc<Self>, bytes: usize) -> Option<Permit> {
         let calls = self.calls.fetch_add(1, Ordering::Relaxed);
         let before = self.bytes.fetch_add(bytes, Ordering::Relaxed);

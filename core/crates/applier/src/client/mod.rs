@@ -1,4 +1,4 @@
-//! What every client does, applier or not: it sends its commands and polls for answers.
+//! The client side, which an applier has too: it sends its commands and polls for answers.
 
 pub(super) mod bell;
 pub(super) mod deferrals;

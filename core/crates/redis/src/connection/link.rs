@@ -250,8 +250,8 @@ impl Link {
         self.transmit(route, script.effect, notifies_first.then_some(PING), &command, answered);
     }
 
-    /// Sees to it that no write in doubt is still applied to the object with these keys. A write does that by itself: this is
-    /// for a caller that reads what became of one.
+    /// Fences the object with these keys against writes of lost connections. A write does that by itself: this is
+    /// for a caller that reads the outcome of such a write.
     pub(crate) async fn raise_fence(&self, keys: &[Vec<u8>]) -> Result<()> {
         if self.servers.fences.for_write(keys).is_some_and(|fence| fence.must_rise) {
             Box::pin(self.run(&RAISE_FENCE, keys, &Args::default())).await?;

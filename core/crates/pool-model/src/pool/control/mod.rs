@@ -1,4 +1,4 @@
-//! What operators and programs set or change: limits, and the repair of a task.
+//! Limits, and the repair of a task.
 
 pub mod limit;
 pub mod repair;

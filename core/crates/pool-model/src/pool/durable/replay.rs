@@ -336,7 +336,7 @@ impl Replay {
         self.recorded.get(name).is_some_and(|left| !left.is_empty())
     }
 
-    /// Whether that end is the task's cancel.
+    /// Whether the next recorded end of a call with this name is the task's cancel.
     #[must_use]
     pub fn has_interruption(&self, name: &str) -> bool {
         self.recorded.get(name).and_then(VecDeque::front).is_some_and(|it| it.end == CallEnd::Interrupted)

@@ -1,4 +1,4 @@
-//! What is kept or computed only for people who look at a pool.
+//! Monitoring data and diagnoses of a pool.
 
 pub mod archive;
 pub mod attempts;
