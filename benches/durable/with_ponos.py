@@ -24,7 +24,7 @@ async def steps(job: ponos.Job[Any]) -> int:
     return count
 
 
-async def main(url: str, seconds: float) -> None:
+async def main(url: str, seconds: float, is_declared: bool) -> None:
     runs = 0
 
     async def waits(job: ponos.Job[Any]) -> float:

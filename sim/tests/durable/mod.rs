@@ -6,7 +6,9 @@
 )]
 
 mod faults;
+mod lost_writes;
 mod on_dead;
+mod order;
 mod outcomes;
 mod program;
 mod scale;

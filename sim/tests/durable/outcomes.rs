@@ -209,3 +209,37 @@ fn the_error_of_a_childs_step_does_not_blame_its_namesake() {
         Ok(())
     });
 }
+
+#[test]
+fn a_retry_from_a_step_keeps_the_taken_signals_of_a_workflow_and_names_those_of_other_handlers() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        world.step(&job, "quote").await?;
+        job.wait("approval", None).await?;
+        let is_repaired = world.effects().len() > 1;
+        job.once_retried("order", 0, || async {
+            if is_repaired { Ok(Bytes::new()) } else { Err("too dear") }
+        })
+        .await
+        .map(drop)
+    }
+    on_each_engine(0, async |[client, _], _| {
+        for (name, options, state) in [
+            ("workflow", KindOptions::default().workflow(), TaskState::Done),
+            ("other", KindOptions::default(), TaskState::Waiting),
+        ] {
+            let (pool, world) = (client.pool(name).await?, World::default());
+            let _worker = world.deploy_with(&pool, options, order).await?;
+            let task = pool.enqueue("order", "").await?;
+            sleep(seconds(30)).await;
+            task.signal("approval", "").await?;
+            task.result().await.unwrap_err();
+            let from_quote = ResumeOptions::default().forget_from("quote");
+            let risk = task.plan_resume(from_quote.clone()).await?.risk;
+            assert_eq!(risk.is_some_and(|risk| risk.contains("approval")), state == TaskState::Waiting);
+            task.resume_with(None, from_quote).await?;
+            sleep(seconds(30)).await;
+            assert_eq!(task.info().await?.state, state);
+        }
+        Ok(())
+    });
+}

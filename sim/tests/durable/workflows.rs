@@ -58,7 +58,7 @@ impl World {
     }
 }
 
-async fn first_code(job: Job, world: World) -> Result<()> {
+pub(super) async fn first_code(job: Job, world: World) -> Result<()> {
     world.step(&job, "charge").await?;
     job.wait("packed", None).await?;
     world.step(&job, "ship").await.map(drop)
@@ -80,7 +80,7 @@ async fn waiting_order(pool: &Pool, world: &World) -> Result<Task> {
     Ok(task)
 }
 
-async fn assert_diverges(task: &Task, names: [&str; 2]) -> Result<()> {
+pub(super) async fn assert_diverges(task: &Task, names: [&str; 2]) -> Result<()> {
     // Between two of its rechecks.
     sleep(seconds(8)).await;
     let why = task.why().await?;
@@ -351,7 +351,12 @@ fn the_steps_before_a_failed_one_are_required_after_a_retry() {
 }
 
 /// A branch that runs the step `undo` if its call gets the cancel.
-async fn undone(job: &Job, world: &World, undo: &str, call: impl Future<Output = Result<()>>) -> Result<()> {
+pub(super) async fn undone(
+    job: &Job,
+    world: &World,
+    undo: &str,
+    call: impl Future<Output = Result<()>>,
+) -> Result<()> {
     let ended = call.await;
     if ended.is_err() {
         world.step(job, undo).await?;
@@ -493,7 +498,7 @@ fn a_run_that_ends_just_before_the_wait_of_its_task_diverges() {
 }
 
 /// Runs code that does not change through a suspension, and returns its effects.
-async fn effects_through_a_replay<F>(pool: &Pool, code: fn(Job, World) -> F) -> Result<Vec<String>>
+pub(super) async fn effects_through_a_replay<F>(pool: &Pool, code: fn(Job, World) -> F) -> Result<Vec<String>>
 where
     F: Future<Output = Result<()>> + Send + 'static,
 {
@@ -580,6 +585,27 @@ fn a_cancel_stops_a_workflow_that_has_gone_on_after_a_caught_error() {
         task.cancel().await?;
         sleep(seconds(60)).await;
         assert_eq!((task.info().await?.state, world.effects().len()), (TaskState::Cancelled, 5));
+        Ok(())
+    });
+}
+
+#[test]
+fn a_search_finds_a_diverged_task_while_it_is_tried_again() {
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let task = waiting_order(&pool, &world).await?;
+        let _worker = world.deploy(&pool, renamed_code).await?;
+        task.run_now().await?;
+        assert_diverges(&task, ["charge v2", "charge"]).await?;
+        let mut filter = TaskFilter::default();
+        filter.states = vec![TaskState::Diverged];
+        // This one runs, and has not diverged.
+        pool.enqueue("order", "").await?;
+        for _ in 0..60 {
+            sleep(seconds(1) * 3 / 7).await;
+            let found = pool.find(&filter, 9).await?.tasks;
+            assert_eq!(Vec::from_iter(found.iter().map(|(task, _)| task.id())), [task.id()]);
+        }
         Ok(())
     });
 }

@@ -182,7 +182,16 @@ async def test_pauses_tenants_and_dependencies(client: ponos.Client) -> None:
 
 
 @on_saved_data(since="0.3.0")
-async def test_durable_functions(client: ponos.Client) -> None:
+async def test_durable_functions(client):
+    await resume_durable_functions(client, {})
+
+
+@on_saved_data(since="0.3.0")
+async def test_durable_functions_whose_kind_is_now_a_workflow(client):
+    await resume_durable_functions(client, {"order": {"workflow": True}})
+
+
+async def resume_durable_functions(client, defaults):
     pool = await client.scope("shop").pool("durable", codec=ponos.json)
     order = pool.task("t.order")
     nap = pool.task("t.nap")
@@ -196,12 +205,13 @@ async def test_durable_functions(client: ponos.Client) -> None:
         return "a function of once has run again"
 
     async def resume(job):
-        with pytest.raises(ponos.PonosError, match="sold out"):
+        # A workflow gets the class of the step's error, if that release has stored it.
+        with pytest.raises(Exception if defaults else ponos.PonosError, match="sold out"):
             await job.once("reserve", repeated, retries=0)
         receipt = await job.once("charge", repeated)
         return [receipt, await job.wait("approval"), await job.wait("address"), await job.join("invoice")]
 
-    async with pool.work({"order": resume, "invoice": lambda job: job.payload * 2}):
+    async with pool.work({"order": resume, "invoice": lambda job: job.payload * 2}, defaults=defaults):
         await order.signal("approval", "ann")
         assert await order.result() == ["receipt", "ann", "Köln", 42]
 

@@ -1905,7 +1905,7 @@ end
 --@pool/modules.lua:17
 end
 
-local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_tasks=\1 add_update=\11 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 crash=\2 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_run=\2 enter_with_all_retries=\2 flush_counts=\3 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_stopped=\17 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_empty_queue=\25 note_overdraft=\25 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
+local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 42=\11 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_tasks=\1 add_update=\11 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 crash=\2 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_run=\2 enter_with_all_retries=\2 flush_counts=\3 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_stopped=\17 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_empty_queue=\25 note_overdraft=\25 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
 
 
 local touched, freed, routes = {}, {}, {}
@@ -3908,7 +3908,7 @@ function machine.append_log(stored, text)
 end
 --@pool/modules.lua:49
 end,
-function() local get = exports[3] local prefetch = exports[5] local remove = exports[10] local delete_listed = exports[14] local ENDED = exports[18] local number = exports[19] local blob = exports[21] local record = exports[23] local upgrade = exports[29] local task_by = exports[38] local save = exports[39] local parts_of = exports[46] local put_part = exports[48] local put_body = exports[49] local claimed = exports[62] local repeated = exports[63] local note = exports[65] local set_state = exports[71] local release_key = exports[75] local enter = exports[76] local delete_part = exports[77] local collect = exports[78] local pack = exports[87] local read = exports[88] local unpack = exports[91] local min = exports[94] local max = exports[95] local now = exports[103] local stamp = exports[104] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local prefetch = exports[5] local remove = exports[10] local delete_listed = exports[14] local ENDED = exports[18] local number = exports[19] local blob = exports[21] local record = exports[23] local upgrade = exports[29] local task_by = exports[38] local save = exports[39] local parts_of = exports[46] local put_part = exports[48] local put_body = exports[49] local claimed = exports[62] local repeated = exports[63] local note = exports[65] local set_state = exports[71] local release_key = exports[75] local enter = exports[76] local delete_part = exports[77] local collect = exports[78] local pack = exports[87] local read = exports[88] local sub = exports[89] local byte = exports[90] local unpack = exports[91] local min = exports[94] local max = exports[95] local now = exports[103] local stamp = exports[104] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
 --@pool/durable/checkpoints.lua:3
 local function new_checkpoint(kind, state, order, began, ended, due, failures, cause, child, error, among, value)
   return kind and {
@@ -4005,6 +4005,18 @@ commands[30] = function(command)
   end
   machine.put_recorded(task, title, new)
   return '\000'
+end
+
+commands[42] = function(command)
+  local id, fence, part, prefix, updates, inner = read('>I2c0I8I4c0I4c0I8I4c0', command, 2)
+  local task = claimed(id, fence, 117)
+  if not task then return '\005' end
+  local parts = parts_of(task)
+  prefetch({ parts .. part, parts .. 'tq' })
+  local last_write = get(parts .. part)
+  local has_last_write = last_write and sub(last_write, 1, #prefix) == prefix
+  if not has_last_write or machine.summary(task).updates < updates then return '\005' end
+  return commands[byte(inner)](inner)
 end
 
 function machine.add_update(task, title)

@@ -7,13 +7,13 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
 use ponos_pool_model::pool::TaskId;
 use ponos_pool_model::pool::checkpoint::{
-    CANCEL_SIGNAL, CARRIED_SIGNAL, Checkpoint, CheckpointState, awaited_by_timeout,
+    CANCEL_SIGNAL, CARRIED_SIGNAL, Checkpoint, CheckpointState, WORKFLOW, awaited_by_timeout,
 };
 use ponos_pool_model::pool::control::repair::{Diagnosis, Remedy, is_step};
 use ponos_pool_model::pool::durable::journal::Snapshot;
 use ponos_pool_model::pool::durable::mailbox::mailbox_of;
 use ponos_pool_model::pool::inspect::why::listed;
-use ponos_pool_model::pool::keys;
+use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::{Cause, State, Task};
 use ponos_pool_model::pool::task::Options;
 use smol_str::SmolStr;
@@ -59,8 +59,13 @@ impl ResumeOptions {
         self
     }
 
-    /// Which of these checkpoints, oldest first, are forgotten. An `untaken` signal is only if it is named.
-    fn choose(&self, stored: &[SmolStr], untaken: &[SmolStr]) -> Result<Vec<SmolStr>> {
+    /// Whether it names this checkpoint as one to forget.
+    fn names(&self, name: &str) -> bool {
+        self.forget.iter().chain(&self.forget_from).any(|each| each == name)
+    }
+
+    /// Which of these checkpoints, oldest first, are forgotten. A `spared` one is only if it is named.
+    fn choose(&self, stored: &[SmolStr], spared: &[SmolStr]) -> Result<Vec<SmolStr>> {
         let mut named = self.forget.iter().chain(&self.forget_from).chain(self.keep.iter().flatten());
         if let Some(unknown) = named.find(|name| !stored.contains(&SmolStr::new(name))) {
             let unknown = quoted(unknown);
@@ -69,10 +74,9 @@ impl ResumeOptions {
         }
         let from = stored.iter().position(|name| Some(name.as_str()) == self.forget_from.as_deref());
         let is_forgotten = |(position, name): &(usize, &SmolStr)| {
-            let is_named = self.forget.iter().chain(&self.forget_from).any(|each| each == *name);
             let is_swept = from.is_some_and(|from| *position >= from)
                 || self.keep.as_ref().is_some_and(|keep| keep.iter().all(|each| each != *name));
-            is_named || (is_swept && !untaken.contains(name))
+            self.names(name) || (is_swept && !spared.contains(name))
         };
         Ok(stored.iter().enumerate().filter(is_forgotten).map(|(_, name)| name.clone()).collect())
     }
@@ -135,8 +139,8 @@ impl Shared {
         let diagnosis = self.diagnose(&task).await?;
         let all = diagnosis.checkpoints();
         let checkpoints: Vec<SmolStr> = all.iter().map(|(name, _)| (*name).clone()).collect();
-        let chosen: BTreeSet<SmolStr> =
-            options.choose(&checkpoints, &diagnosis.untaken_signals())?.into_iter().collect();
+        let spared = self.spared_signals(&task, options, &diagnosis).await?;
+        let chosen: BTreeSet<SmolStr> = options.choose(&checkpoints, &spared)?.into_iter().collect();
         let keeps_cancel =
             diagnosis.snapshot.checkpoints.contains_key(CANCEL_SIGNAL) && !chosen.contains(CANCEL_SIGNAL);
         self.check_can_resume(&task, keeps_cancel).await?;
@@ -176,6 +180,13 @@ impl Shared {
                 quoted(&child.name)
             )));
         }
+        let is_swept = |name: &SmolStr| chosen.contains(name) && !options.names(name);
+        let swept: Vec<_> = diagnosis.sent_signals().into_iter().filter(is_swept).collect();
+        if !swept.is_empty() {
+            plan.shown.risk.get_or_insert_with(|| {
+                format!("it forgets signals, which have to be sent again: {}", listed(&swept))
+            });
+        }
         let head = &plan.task.head;
         let may_have_lost_steps = head.state == State::Cancelled
             && head.starts > 0
@@ -188,6 +199,24 @@ impl Shared {
             );
         }
         Ok(plan)
+    }
+
+    /// The signals that a retry forgets only by their names. Released programs may forget a taken one along with the step before it.
+    async fn spared_signals(
+        &self,
+        task: &Task,
+        options: &ResumeOptions,
+        diagnosis: &Diagnosis,
+    ) -> Result<Vec<SmolStr>> {
+        if options.forget_from.is_none() && options.keep.is_none() {
+            return Ok(Vec::new());
+        }
+        let mut spared = diagnosis.untaken_signals();
+        let declaration = self.get(&[keys::parts(task).then(part::COMPENSATES)]).await?.pop().flatten();
+        if declaration.is_some_and(|value| value == WORKFLOW) {
+            spared.extend(diagnosis.sent_signals());
+        }
+        Ok(spared)
     }
 
     /// Those of these tasks that exist, and that have not undone their steps.

@@ -6,7 +6,7 @@ use ponos_handler::first_line;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorCode, ErrorKind, Result, quoted};
 use ponos_pool_model::pool::checkpoint::{CANCEL_SIGNAL, EXPIRED, subject};
-use ponos_pool_model::pool::durable::idleness::RUNNING_BRANCH_MS;
+use ponos_pool_model::pool::durable::idleness::{RUNNING_BRANCH_MS, UNSEEN_BRANCH_MS};
 use ponos_pool_model::pool::durable::journal::CancelShare;
 use ponos_pool_model::pool::durable::replay::PASS_OVER_MS;
 use ponos_pool_model::pool::durable::replay::events::{CallEnd, Delivery, caught_name};
@@ -140,6 +140,11 @@ impl Runner {
             let open = journal.open_compensation(horizon).cloned();
             if open.is_none() || job.engine_time() > horizon {
                 return journal.cut_off(open);
+            }
+            drop(journal);
+            // A child may be a compensation, or the loser of a race. To wait for its end is right for both.
+            if self.is_workflow(run) && job.engine_time() > quiet_since + UNSEEN_BRANCH_MS {
+                run.stop_if(|journal| journal.suspend(job.engine_time()));
             }
         }
     }

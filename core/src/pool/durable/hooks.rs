@@ -6,7 +6,8 @@ use std::sync::atomic::Ordering;
 use ponos_handler::first_line;
 use ponos_model::error::{Result, excerpt, quoted};
 use ponos_model::handler::call::{CancelLevel, Interrupt};
-use ponos_pool_model::pool::command::Command;
+use ponos_pool_model::pool::checkpoint::WORKFLOW;
+use ponos_pool_model::pool::command::{Command, Reply};
 use ponos_pool_model::pool::durable::idleness::Branches;
 use ponos_pool_model::pool::durable::journal::Journal;
 use ponos_pool_model::pool::keys::part;
@@ -41,8 +42,10 @@ impl DurableHooks for Run {
 
     async fn before_handler(self: &Arc<Self>, runner: &Arc<Runner>) -> Result<()> {
         if runner.handlers.compensates(&self.task.spec.kind) && !self.task.is_resident() {
-            self.journal().is_workflow = runner.is_workflow(self);
-            Box::pin(runner.write_part(self, part::COMPENSATES, "1".into())).await?;
+            let is_workflow = runner.is_workflow(self);
+            self.journal().is_workflow = is_workflow;
+            let value = if is_workflow { WORKFLOW } else { "1" };
+            Box::pin(runner.write_part(self, part::COMPENSATES, value.into())).await?;
             // Its cancel comes as an update.
             Job::new(runner.clone(), self.clone()).start_following();
         }
@@ -143,6 +146,21 @@ impl DurableHooks for Run {
 
     fn check_command(&self, command: &Command) -> Result<()> {
         self.durable.crash.check_command(command)
+    }
+
+    fn guarded(&self, command: &Arc<Command>) -> Arc<Command> {
+        self.journal().guarded(command).map_or_else(|| command.clone(), Arc::new)
+    }
+
+    fn note_reply(&self, command: &Command, reply: &Reply) {
+        let mut journal = self.journal();
+        journal.note_reply(command, reply);
+        // If the claim still holds, the engine has lost writes. The next run begins with what is left.
+        let may_have_lost_writes = *reply == Reply::Fenced(()) && journal.guarded(command).is_some();
+        drop(journal);
+        if may_have_lost_writes {
+            self.stop(Outcome::Postponed(0));
+        }
     }
 }
 

@@ -1,6 +1,7 @@
 //! Hands the ends of calls to a handler one at a time, in the order that `replay.rs` of the model decides.
 
 use std::convert::Infallible;
+use std::fmt::Display;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -76,17 +77,41 @@ impl<'a> OpenCall<'a> {
     /// Waits until it is this call's turn to end in this way.
     pub(super) async fn end_in_order(self, end: Delivery) -> Result<()> {
         let Self { job, state: CallState { id, .. } } = self;
-        if let Some(delivery) = job.queue(id, end) {
-            job.start_following();
-            tokio::select! {
-                biased;
-                _picked_up = delivery => {}
-                () = job.cancelled() => {}
-            }
-        }
+        job.until_delivered(id, end).await;
         self.withdraw();
         job.warn_of_limit();
         job.check_awake()
+    }
+}
+
+/// A call of [`Job::in_turn`]. To cancel it leaves no record.
+struct OpenTurn<'a> {
+    job: &'a Job,
+    stage: Stage,
+}
+
+/// The subject of a call without a name: the call, and its value.
+pub(super) struct Written<'a>(pub(super) &'static str, pub(super) &'a [u8]);
+
+impl Display for Written<'_> {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(formatter, "{} {:x}", self.0, ponos_model::hash::stable(self.1))
+    }
+}
+
+enum Stage {
+    Calling,
+    Waiting(CallId),
+    Ended,
+}
+
+impl Drop for OpenTurn<'_> {
+    fn drop(&mut self) {
+        match self.stage {
+            Stage::Calling => self.job.run.journal().replay.drop_turn(),
+            Stage::Waiting(call) => self.job.withdraw(call),
+            Stage::Ended => {}
+        }
     }
 }
 
@@ -195,6 +220,41 @@ impl Job {
                 () = async { tick().await; self.let_language_run().await } => {}
                 () = self.cancelled() => {}
             }
+        }
+    }
+
+    /// Makes a call that a replay skips or answers at once. In a workflow, it ends in the same turn in each run.
+    pub(super) async fn in_turn<T>(
+        &self,
+        subject: impl Display,
+        call: impl Future<Output = Result<T>>,
+    ) -> Result<T> {
+        if !self.is_workflow() {
+            return call.await;
+        }
+        let mut turn = OpenTurn { job: self, stage: Stage::Calling };
+        let begun = self.run.journal().replay.begin_turn(subject);
+        let result = call.await?;
+        let open = {
+            let mut journal = self.run.journal();
+            let is_behind = journal.is_behind();
+            journal.replay.end_turn(&begun, is_behind)
+        };
+        turn.stage = open.map_or(Stage::Ended, Stage::Waiting);
+        if let Some(id) = open {
+            self.until_delivered(id, Delivery::default()).await;
+            self.check_awake()?;
+        }
+        Ok(result)
+    }
+
+    async fn until_delivered(&self, call: CallId, end: Delivery) {
+        let Some(delivery) = self.queue(call, end) else { return };
+        self.start_following();
+        tokio::select! {
+            biased;
+            _picked_up = delivery => {}
+            () = self.cancelled() => {}
         }
     }
 

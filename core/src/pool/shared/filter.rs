@@ -180,10 +180,16 @@ impl Shared {
     #[boxed]
     pub(crate) async fn matching(&self, filter: &TaskFilter, mut tasks: Vec<Task>) -> Result<Vec<Task>> {
         tasks.retain(|task| filter.matches_head(task, &self.role));
-        let wants = |state| filter.wanted_states().any(|wanted| wanted == state);
-        if wants(TaskState::Diverged) && !wants(TaskState::Waiting) {
-            let mut divergences = self.divergences(&tasks).await?.into_iter();
-            tasks.retain(|task| divergences.next().flatten().is_some() || task.head.state != State::Waiting);
+        if filter.wanted_states().any(|wanted| wanted == TaskState::Diverged) {
+            let is_wanted_anyway = |state| {
+                filter.wanted_states().any(|it| it != TaskState::Diverged && it.stored().contains(&state))
+            };
+            let divergences = self.divergences(&tasks).await?;
+            let with_divergences = tasks.into_iter().zip(divergences);
+            tasks = with_divergences
+                .filter(|(task, divergence)| divergence.is_some() || is_wanted_anyway(task.head.state))
+                .map(|(task, _)| task)
+                .collect();
         }
         if filter.error.is_some() || filter.error_pattern.is_some() {
             tasks.retain(|task| task.head.has_parts || reason(task, None).is_some());

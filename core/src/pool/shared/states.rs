@@ -64,7 +64,9 @@ impl TaskState {
             Self::Done => &[State::Done],
             Self::Dead => &[State::Dead],
             Self::Cancelled => &[State::Cancelled],
-            Self::Waiting | Self::Diverged => &[State::Waiting],
+            Self::Waiting => &[State::Waiting],
+            // It runs while it is tried again.
+            Self::Diverged => &[State::Waiting, State::Running],
         }
     }
 

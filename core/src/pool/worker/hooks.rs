@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use ponos_model::error::Result;
 use ponos_model::handler::call::Interrupt;
-use ponos_pool_model::pool::command::Command;
+use ponos_pool_model::pool::command::{Command, Reply};
 use ponos_pool_model::pool::task::Outcome;
 
 use super::done::Done;
@@ -72,6 +72,12 @@ pub(crate) trait DurableHooks {
 
     /// Refuses a write that the run may no longer send.
     fn check_command(&self, command: &Command) -> Result<()>;
+
+    /// What is sent for a write.
+    fn guarded(&self, command: &Arc<Command>) -> Arc<Command>;
+
+    /// Takes in the reply to a write.
+    fn note_reply(&self, command: &Command, reply: &Reply);
 }
 
 /// These are called only for residents.

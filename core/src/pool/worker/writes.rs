@@ -51,6 +51,7 @@ impl Runner {
             };
             match outcome {
                 Ok(Some(reply)) => {
+                    run.note_reply(&command, &reply);
                     return accepted(reply).map_err(|error| error.with_maybe_applied(failures > 1));
                 }
                 Err(error)
@@ -76,10 +77,10 @@ impl Runner {
         let reply = match companion {
             Some(companion) if companion.is_refused() => Some(Reply::Conflict(())),
             Some(companion) => {
-                let reply = Box::pin(companion.write(command.clone())).await;
+                let reply = Box::pin(companion.write(run.guarded(command))).await;
                 reply.or_else(|| companion.is_refused().then_some(Reply::Conflict(())))
             }
-            None => Some(self.link.apply(command.clone()).await?),
+            None => Some(self.link.apply(run.guarded(command)).await?),
         };
         let is_refused = matches!(reply, Some(Reply::Fenced(()) | Reply::Conflict(())));
         if is_refused && is_repeat && Box::pin(self.was_applied(run, command)).await? {

@@ -26,6 +26,8 @@ pub const DIVERGENCE_PREFIX: &str = "(divergence ";
 pub const CANCELLED: &str = "cancelled";
 /// Its deadline has passed.
 pub const EXPIRED: &str = "expired";
+/// What a workflow stores as its part [`COMPENSATES`](super::keys::part::COMPENSATES).
+pub const WORKFLOW: &str = "workflow";
 
 const SUBJECT_START: &str = "the checkpoint ";
 const TIMEOUT_INFIX: &str = " (timeout ";

@@ -100,6 +100,8 @@ tagged! {
         CreateDirectory(Bytes) = 40,
         /// Changes this part's share of a limit.
         Grant(Grant) = 41,
+        /// Applies a write of a run, unless the engine has lost something that the run knows.
+        Guarded(Guarded) = 42,
     }
 }
 
@@ -107,6 +109,14 @@ tagged! {
 ponos_model::serde_as_bytes!(Command, super::wire::Wire::encode, super::wire::Wire::decode);
 #[cfg(feature = "serde")]
 ponos_model::serde_as_bytes!(Reply, super::wire::Wire::encode, super::wire::Wire::decode);
+
+impl Guarded {
+    /// The write.
+    #[must_use]
+    pub fn inner(&self) -> Option<Command> {
+        super::wire::Wire::decode(self.command.clone())
+    }
+}
 
 impl Command {
     /// Whether it is the pool's own work. The others are calls of users that add or change tasks.
@@ -134,6 +144,7 @@ impl Command {
             Self::Sync(sync) => sync.ends.iter().map(|end| end.value.len()).sum(),
             Self::End(end) | Self::Complete(end) => end.value.len(),
             Self::Write(write) => write.value.len(),
+            Self::Guarded(guarded) => guarded.command.len(),
             Self::Record(record) => record.new.value.len(),
             Self::Signal(signal) | Self::Notify(Notify { signal, .. }) => signal.value.len(),
             Self::Call(call) | Self::CallDetached(call) => {
@@ -163,13 +174,17 @@ impl Command {
             | Self::Call(_)
             | Self::CallDetached(_)
             | Self::Reattach(_) => 12,
+            Self::Guarded(guarded) => 1 + guarded.inner().map_or(0, |inner| inner.cost()),
             _ => 4,
         }
     }
 
     /// Whether a server that is full refuses it. All else must go on, because tasks that end make room.
     #[must_use]
-    pub const fn needs_storage(&self) -> bool {
+    pub fn needs_storage(&self) -> bool {
+        if let Self::Guarded(guarded) = self {
+            return guarded.inner().is_some_and(|inner| inner.needs_storage());
+        }
         matches!(
             self,
             Self::Add(_)
@@ -434,6 +449,20 @@ structs! {
         pub replaces: bool,
         /// Whether the checkpoints stay when the task is done or cancelled.
         pub keeps: bool,
+    }
+
+    /// See [`Command::Guarded`]. An engine loses only its newest writes, so one that it still has proves all earlier ones.
+    pub struct Guarded {
+        /// The run.
+        pub claim: Claim,
+        /// The part that the run has written last.
+        pub part: Bytes,
+        /// How the value of that part has to begin.
+        pub prefix: Bytes,
+        /// The [updates](super::checkpoint::Summary::updates) that the run has seen.
+        pub updates: u64,
+        /// The encoded write.
+        pub command: Bytes,
     }
 
     /// See [`Command::Signal`].

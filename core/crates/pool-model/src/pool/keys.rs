@@ -385,7 +385,7 @@ pub mod part {
     pub const SHARED_INPUT: &[u8] = b"tj";
     /// The last [`StepFailure`](crate::pool::checkpoint::StepFailure).
     pub const STEP_FAILURE: &[u8] = b"te";
-    /// There once a handler that compensates has started. Its value means nothing.
+    /// There once a handler that compensates has started. A workflow has the value [`WORKFLOW`](crate::pool::checkpoint::WORKFLOW).
     pub const COMPENSATES: &[u8] = b"tc";
     /// With a name: the number of the last message in that mailbox.
     pub const MAILBOX: &[u8] = b"tb";

@@ -186,6 +186,7 @@ impl Machine<'_> {
             Command::Pass((claim, worker)) => self.pass(claim, *worker),
             Command::OldWrite(()) => self.note_old_write(),
             Command::Record(record) => self.record_checkpoint(record),
+            Command::Guarded(guarded) => self.apply_guarded(guarded),
             Command::Signal(signal) => self.send_signal(signal),
             Command::Call(call) => self.call(call, false),
             Command::CallDetached(call) => self.call(call, true),

@@ -9,7 +9,6 @@ use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, start_name};
 use ponos_pool_model::pool::command::{Call, Command};
 use ponos_pool_model::pool::durable::journal::Wait;
-use ponos_pool_model::pool::durable::replay::markers::Marker;
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::produce::origin::{Origin, Relation};
 use ponos_pool_model::pool::wire::Wire;
@@ -29,11 +28,8 @@ struct CancelGuard<'a> {
 impl Drop for CancelGuard<'_> {
     fn drop(&mut self) {
         if self.job.is_workflow() && self.job.records_errors() {
-            let event = Marker::CancelledCall(self.job.stored_name(self.name).as_ref().into()).event();
-            let replay = &mut self.job.run.journal().replay;
-            if !replay.events().contains(&event) {
-                replay.log(event);
-            }
+            let name = self.job.stored_name(self.name);
+            self.job.run.journal().note_cancelled_call(&name);
         }
     }
 }
@@ -77,7 +73,8 @@ impl Job {
         payload: impl Into<Bytes>,
         options: TaskOptions,
     ) -> Result<Task> {
-        let started = self.start_child(name, kind, payload.into(), options).await;
+        let subject = start_name(&self.stored_name(name));
+        let started = self.in_turn(&subject, self.start_child(name, kind, payload.into(), options)).await;
         started.map_err(|error| error.at("job.start", self.kind()))
     }
 

@@ -9,6 +9,7 @@ use ponos_pool_model::pool::keys::part;
 use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
 
+use crate::pool::durable::ordering::Written;
 use crate::pool::worker::job::Job;
 use crate::pool::worker::run::Control;
 use crate::pool::{Task, TaskOptions};
@@ -22,10 +23,16 @@ impl Job {
     pub async fn progress(&self, progress: impl Into<Bytes>) -> Result<()> {
         let progress = progress.into();
         self.check_size("job.progress", "the progress", &progress)?;
-        if self.is_replaying() {
-            return self.check_run();
-        }
-        self.write_part(part::PROGRESS, progress).await.map_err(|error| error.at("job.progress", self.kind()))
+        let written = async {
+            if self.is_replaying() {
+                self.check_run()
+            } else {
+                self.write_part(part::PROGRESS, progress.clone()).await
+            }
+        };
+        self.in_turn(Written("progress", &progress), written)
+            .await
+            .map_err(|error| error.at("job.progress", self.kind()))
     }
 
     /// Adds a line to the [log](Task::logs) of the task, which its page in the dashboard shows. A line is cut after 2,000 bytes.
@@ -44,8 +51,13 @@ impl Job {
     /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub async fn log(&self, text: &str) -> Result<()> {
+        let logged = self.in_turn(Written("log", text.as_bytes()), self.log_line(text)).await;
+        logged.map_err(|error| error.at("job.log", self.kind()))
+    }
+
+    async fn log_line(&self, text: &str) -> Result<()> {
         let is_replaying = self.is_replaying();
-        self.check_run().map_err(|error| error.at("job.log", self.kind()))?;
+        self.check_run()?;
         let is_beside_function = !self.run.durable.functions.lock().is_empty();
         if !self.run.task.is_resident()
             && !self.run.journal().replay.is_new_line(text, is_beside_function, is_replaying)
@@ -63,7 +75,7 @@ impl Job {
                 value: line.encode(),
             })
         };
-        self.write_line(command).await.map_err(|error| error.at("job.log", self.kind()))
+        self.write_line(command).await
     }
 
     /// Whether an earlier run has made this call of `log` or `progress`.

@@ -57,7 +57,8 @@ impl Job {
         };
         // Another handler may add the same task in each of its runs, and those must not share their tokens.
         let call_name = self.is_workflow().then_some(subject.as_str());
-        self.unless_refused(&subject, self.enqueue_new(&pool, new, fingerprints, call_name)).await
+        let added = self.unless_refused(&subject, self.enqueue_new(&pool, new, fingerprints, call_name));
+        self.in_turn(&subject, added).await
     }
 
     async fn enqueue_new(

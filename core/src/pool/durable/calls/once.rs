@@ -14,7 +14,7 @@ use ponos_pool_model::pool::durable::replay::UNORDERED;
 use ponos_pool_model::pool::durable::replay::events::{CallEnd, Delivery};
 use ponos_pool_model::pool::wire::Wire;
 
-use crate::pool::durable::ordering::{OpenCall, error_end};
+use crate::pool::durable::ordering::{OpenCall, Written, error_end};
 use crate::pool::durable::records::Work;
 use crate::pool::durable::state::RunningFunction;
 use crate::pool::options::check_name;
@@ -249,7 +249,9 @@ impl Job {
     /// *Errors*: `Fenced` if another worker owns the task now; `Invalid` above `max_value`. *Cost*: one round
     /// trip, shared with others.
     pub async fn remember(&self, name: &str, result: impl Into<Bytes>) -> Result<()> {
-        self.replace(name, result.into()).await.map_err(|error| error.at("job.remember", self.kind()))
+        let result = result.into();
+        let replaced = self.in_turn(Written("remember", &result), self.replace(name, result.clone())).await;
+        replaced.map_err(|error| error.at("job.remember", self.kind()))
     }
 
     #[boxed]

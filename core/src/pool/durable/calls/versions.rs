@@ -6,7 +6,7 @@ use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_model::hash;
-use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind};
+use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, Stored};
 use ponos_pool_model::pool::durable::replay::UNORDERED;
 use ponos_pool_model::pool::durable::replay::events::caught_name;
 use ponos_pool_model::pool::wire::Wire;
@@ -43,7 +43,7 @@ impl Job {
         Ok(quoted.map_err(|error| error.at("job.uuid", self.kind()))?.trim_matches('"').to_owned())
     }
 
-    /// Stores a value as JSON. It is not in the order of calls, so code may add and remove such a call at any place.
+    /// Stores a value as JSON. No replay requires it, so code may add and remove such a call at any place.
     async fn fixed_value<T: std::str::FromStr>(
         &self,
         name: &str,
@@ -56,10 +56,13 @@ impl Job {
         if !self.run.journal().reach(name) && is_once {
             return Err(self.used_twice(name));
         }
-        let stored = match self.known(name, CheckpointKind::Once)? {
-            Some(stored) => stored,
-            None => self.store_fixed(name, make().into()).await?,
+        let stored = async {
+            match self.known(name, CheckpointKind::Once)? {
+                Some(stored) => Ok(stored),
+                None => self.store_fixed(name, make().into()).await,
+            }
         };
+        let stored = self.in_turn(name, stored).await?;
         let value = str::from_utf8(&stored.value).ok().and_then(|text| text.parse().ok());
         value.filter(|_| stored.checkpoint.number() == Some(UNORDERED)).ok_or_else(|| {
             self.lasting(ErrorKind::Invalid, name, "was made by another call: give this one another name")
@@ -67,11 +70,7 @@ impl Job {
     }
 
     #[boxed]
-    async fn store_fixed(
-        &self,
-        name: &str,
-        value: Bytes,
-    ) -> Result<ponos_pool_model::pool::checkpoint::Stored> {
+    async fn store_fixed(&self, name: &str, value: Bytes) -> Result<Stored> {
         self.check_total_size(name, value.len())?;
         // Otherwise another branch that passes a cancel on would end the handler before this one has compensated.
         let _no_suspension = self.work(name)?;

@@ -138,8 +138,21 @@ class Batch(batch.Batch):
             if "mend" in self.marks and not has_run:
                 return False
             self.diverged.add(number)
+        if state == "waiting":
+            self.end_losers(number)
         waits_for_deploy = number in self.held and not self.marks and state == "waiting"
         return waits_for_deploy or state not in LIVE_STATES
+
+    def end_losers(self, number: int) -> None:
+        """Ponos cannot tell a child that has lost against a timer from a compensation, so it waits for its end."""
+        task, case = self.tasks[number], self.cases[number]
+        late = {event.key.partition("/")[2] for event in case.events if event.value == "late"}
+        if not late or not task.info().cancelling:
+            return
+        for checkpoint in task.checkpoints():
+            if checkpoint.name in late and checkpoint.child and checkpoint.state == "pending":
+                with suppress(ponos.ConflictError):  # its parent has just ended
+                    self.pool.task(checkpoint.child).cancel()
 
     def answer(self, number: int, event: Event) -> None:
         if event.what == "see" and (number, event.key) in self.obstacles:

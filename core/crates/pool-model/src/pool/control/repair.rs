@@ -104,16 +104,23 @@ impl Diagnosis {
     /// The signals whose values may have caused its failure. A retry gets the same values.
     #[must_use]
     pub fn suspect_signals(&self) -> Vec<SmolStr> {
-        let all = self.checkpoints();
-        if all
+        if self
+            .checkpoints()
             .iter()
             .any(|(name, checkpoint)| checkpoint.state != CheckpointState::Done && self.is_blamed(name))
         {
             return Vec::new();
         }
+        self.sent_signals()
+    }
+
+    /// The signals that programs have sent, oldest first.
+    #[must_use]
+    pub fn sent_signals(&self) -> Vec<SmolStr> {
         let is_from_sender =
             |name: &str| name != CANCEL_SIGNAL && !is_internal_signal(name) && mailbox_of(name).is_none();
-        all.into_iter()
+        self.checkpoints()
+            .into_iter()
             .filter(|(name, checkpoint)| checkpoint.is_accepted_signal() && is_from_sender(name))
             .map(|(name, _)| name.clone())
             .collect()

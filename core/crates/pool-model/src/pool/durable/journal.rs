@@ -6,6 +6,7 @@
 mod cancel;
 mod deliveries;
 mod divergence;
+mod guard;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -107,6 +108,7 @@ pub struct Journal {
     delivered: deliveries::Delivered,
     cancel: cancel::Cancel,
     path: divergence::Path,
+    last_write: Option<guard::LastWrite>,
     checkpoints: BTreeMap<SmolStr, Stored>,
     bytes: usize,
     /// How many of the checkpoints are messages, and their bytes. They do not count against the handler's own.

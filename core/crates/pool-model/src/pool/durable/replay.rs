@@ -13,6 +13,7 @@ pub mod markers;
 mod new_work;
 #[cfg(test)]
 mod tests;
+mod turns;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -22,6 +23,8 @@ use smol_str::SmolStr;
 use self::events::{CallEnd, Delivery, DeliveryRange, Enqueued, Event};
 pub use self::failures::FailedAttempt;
 use self::markers::Marker;
+pub use self::turns::Turn;
+use self::turns::is_turn;
 use super::idleness::RUNNING_BRANCH_MS;
 use crate::pool::NEVER;
 use crate::pool::checkpoint::{Checkpoint, CheckpointKind, Stored};
@@ -114,6 +117,7 @@ pub struct Replay {
     cursor: Option<u64>,
     failures: failures::Failures,
     new_work: new_work::NewWork,
+    turns: turns::Turns,
 }
 
 impl Replay {
@@ -154,7 +158,7 @@ impl Replay {
             let is_retried =
                 delivery.end != CallEnd::Outcome && retried_up_to.get(&delivery.name) >= Some(&number);
             let began = checkpoints.get(&delivery.checkpoint_name()).map(|stored| stored.checkpoint.began);
-            let is_forgotten = !is_retried && began != Some(delivery.checkpoint_began);
+            let is_forgotten = !is_retried && !is_turn(&delivery) && began != Some(delivery.checkpoint_began);
             let is_passed_over = passed_over.iter().any(|range| range.contains(&number));
             if !is_passed_over && (is_forgotten || number != previous + 1) {
                 first_forgotten.get_or_insert(previous + 1);
@@ -191,6 +195,9 @@ impl Replay {
     }
 
     fn expect(&mut self, delivery: Delivery, is_optional: bool) {
+        if is_turn(&delivery) {
+            return self.expect_turn(delivery);
+        }
         let name = delivery.name.clone();
         if is_optional {
             self.optional.insert((Rank::Recorded { number: delivery.number }, name.clone()));
@@ -280,6 +287,8 @@ impl Replay {
         open.rank.replace(rank).map(|before| self.ready.remove(&(before, call)));
         self.ready.insert((rank, call));
         let name = open.delivery.name.clone();
+        let number = open.delivery.number;
+        self.is_unsettled |= self.has_turn_before(number);
         // Outcomes that came while no handler ran are all ready at once, but the handler has to see them one by one.
         self.is_unsettled |= self.arrivals.contains_key(&name) && self.arrivals.len() > 1;
         self.remove_arrival(&name);
@@ -390,6 +399,10 @@ impl Replay {
         let predicted = self.predicted.filter(|(predicted, _)| *predicted == call).map(|(_, number)| number);
         let Some(mut delivery) = self.withdraw(call) else { return };
         self.is_unsettled = true;
+        self.pass_turns(&delivery);
+        if is_turn(&delivery) {
+            return self.deliver_turn(delivery);
+        }
         self.lone_delivery = self.open.is_empty().then(|| LoneDelivery {
             name: delivery.name.clone(),
             is_of_function,
@@ -410,6 +423,15 @@ impl Replay {
             && delivery.after.is_empty()
             && delivery.end == CallEnd::Outcome;
         if !is_as_predicted {
+            self.events.push(Event::Delivered(delivery));
+        }
+    }
+
+    fn deliver_turn(&mut self, mut delivery: Delivery) {
+        self.lone_delivery = None;
+        if delivery.number == 0 {
+            self.last_number += 1;
+            delivery.number = self.last_number;
             self.events.push(Event::Delivered(delivery));
         }
     }

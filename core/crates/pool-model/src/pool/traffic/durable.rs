@@ -5,7 +5,7 @@ use smol_str::SmolStr;
 
 use super::super::NEVER;
 use super::super::checkpoint::{Checkpoint, CheckpointKind, CheckpointState, Restart, Seen, Stored, Summary};
-use super::super::command::{Call, Claim, Command, End, Ending, Record, Resume, Signal};
+use super::super::command::{Call, Claim, Command, End, Ending, Guarded, Record, Resume, Signal};
 use super::super::keys::{self, Fields, part};
 use super::super::records::State;
 use super::super::wire::Wire;
@@ -54,6 +54,22 @@ impl Traffic {
     }
 
     pub(super) fn for_checkpoints(&mut self) -> Command {
+        let command = self.unguarded();
+        let claim = match &command {
+            Command::Record(record) => record.claim.clone(),
+            Command::Call(call) => call.record.claim.clone(),
+            _ => return command,
+        };
+        if !self.one_in(3) {
+            return command;
+        }
+        let part = [part::CHECKPOINT, self.checkpoint_name().as_bytes()].concat().into();
+        let prefix = self.pick(&["", "", "\0", "\0\x01"]).into();
+        let updates = u64::from(self.one_in(4));
+        Command::Guarded(Guarded { claim, part, prefix, updates, command: command.encode() })
+    }
+
+    fn unguarded(&mut self) -> Command {
         use CheckpointKind::{Once, Sleep};
         use CheckpointState::{Done, Failed, Pending, TimedOut};
         match self.below(12) {

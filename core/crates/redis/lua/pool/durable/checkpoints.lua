@@ -97,6 +97,18 @@ commands[<Command.Record>] = function(command)
   return '<Reply.Done>'
 end
 
+commands[<Command.Guarded>] = function(command)
+  local id, fence, part, prefix, updates, inner = read('<Arguments.Guarded>', command, <Offset.BEHIND_TAG>)
+  local task = claimed(id, fence, <State.Running>)
+  if not task then return '<Reply.Fenced>' end
+  local parts = parts_of(task)
+  prefetch({ parts .. part, parts .. '<Part.SUMMARY>' })
+  local last_write = get(parts .. part)
+  local has_last_write = last_write and sub(last_write, 1, #prefix) == prefix
+  if not has_last_write or machine.summary(task).updates < updates then return '<Reply.Fenced>' end
+  return commands[byte(inner)](inner)
+end
+
 function machine.add_update(task, title)
   local summary = machine.summary(task)
   summary.updates = summary.updates + 1

@@ -66,7 +66,9 @@ impl Journal {
     pub fn deliver(&mut self, call: CallId) {
         let Some(name) = self.replay.name_of(call).cloned() else { return };
         self.moves += 1;
-        self.delivered.last_name = name.clone();
+        if self.get(&name).is_some() {
+            self.delivered.last_name = name.clone();
+        }
         self.replay.deliver(call, self.kind_of(&name) == Some(CheckpointKind::Once));
         let Some(stored) = self.get(&name).filter(|_| self.replay.has_delivered(&name)) else { return };
         let bytes = stored.value.len();

@@ -43,8 +43,10 @@ pub(super) struct Path {
     is_repaired: bool,
     /// Whether an operator has accepted a divergence just before this run.
     is_accepted: bool,
-    /// See [`Marker::CancelledCall`]. A name is removed when it is waived.
+    /// See [`Marker::CancelledCall`].
     cancelled_calls: BTreeSet<SmolStr>,
+    /// Those of earlier runs that are not waived yet.
+    unwaived_calls: BTreeSet<SmolStr>,
     /// See [`Marker::Unreadable`].
     unreadable: BTreeSet<SmolStr>,
 }
@@ -74,15 +76,16 @@ impl Journal {
                 _ => {}
             }
         }
+        self.path.unwaived_calls = self.path.cancelled_calls.clone();
         self.path.open.take_if(|open| self.checkpoints.contains_key(&open.name));
-        if self.is_accepted() {
+        if self.has_acceptance() {
             self.path.is_accepted = true;
             self.replay.leave_recorded_path(&self.checkpoints);
             self.unreached = BTreeSet::new();
         }
     }
 
-    fn is_accepted(&self) -> bool {
+    fn has_acceptance(&self) -> bool {
         self.path
             .open
             .as_ref()
@@ -115,10 +118,17 @@ impl Journal {
         })
     }
 
+    /// Logs that the handler has cancelled the call of this child.
+    pub fn note_cancelled_call(&mut self, name: &str) {
+        if self.path.cancelled_calls.insert(name.into()) {
+            self.replay.log(Marker::CancelledCall(name.into()).event());
+        }
+    }
+
     /// No longer requires the calls that an earlier run has cancelled. A replay has the winner of a race at once, and may cancel the
     /// loser before that has made its call. Returns whether there were any.
     pub fn waive_losers(&mut self) -> bool {
-        let children = std::mem::take(&mut self.path.cancelled_calls);
+        let children = std::mem::take(&mut self.path.unwaived_calls);
         let abandoned = self.replay.waive_abandoned();
         for name in children.iter().chain(&abandoned) {
             self.replay.waive_beginning(name);
@@ -156,17 +166,37 @@ impl Journal {
     pub fn describe_divergence(&self, action: &str) -> String {
         match self.first_unreached().or_else(|| self.replay.missing_call()) {
             Some(name) => {
-                format!("it {action}, but has not asked for {}, as an earlier run did", quoted(name))
+                let hint = self.enclosing_step(name).map(|step| {
+                    format!(
+                        "; if that call is inside the step {}, move it out, because a replay skips a step",
+                        quoted(step)
+                    )
+                });
+                format!(
+                    "it {action}, but has not asked for {}, as an earlier run did{}",
+                    quoted(name),
+                    hint.unwrap_or_default()
+                )
             }
             None => format!("it {action}, but has not cancelled a call that an earlier run has cancelled"),
         }
+    }
+
+    /// A step that waits for its turn, and whose function ran for all the time of this call.
+    fn enclosing_step(&self, name: &str) -> Option<&SmolStr> {
+        let inner = &self.get(name)?.checkpoint;
+        self.replay.open_after(0).find(|step| {
+            self.get(step).map(|stored| &stored.checkpoint).is_some_and(|outer| {
+                outer.kind == CheckpointKind::Once && outer.began <= inner.began && outer.order > inner.order
+            })
+        })
     }
 
     /// Ends a run that has diverged. Only that fact is logged, because its other events may belong to the wrong path.
     pub fn diverge(&mut self, now: u64) -> OpenDivergence {
         self.replay.discard_unstored();
         // An acceptance counts for one run, and not for whatever code comes later.
-        if self.path.open.is_none() || self.is_accepted() {
+        if self.path.open.is_none() || self.has_acceptance() {
             self.path.open = None;
             self.path.count += 1;
             self.replay.log(Marker::Diverged(now).event());

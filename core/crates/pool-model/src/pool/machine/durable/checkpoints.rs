@@ -11,7 +11,7 @@ use crate::pool::checkpoint::{
     CANCEL_SIGNAL, Checkpoint, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Restart, Seen,
     StepFailure, Stored, Summary,
 };
-use crate::pool::command::{End, Record, Signal};
+use crate::pool::command::{End, Guarded, Record, Signal};
 use crate::pool::durable::mailbox::renumber;
 use crate::pool::keys::{self, Fields, part};
 use crate::pool::machine::{CONFLICT, DONE, FENCED, FORMAT, Machine, NOT_FOUND, Reply, UPGRADE_DELAY_MS};
@@ -85,6 +85,17 @@ impl Machine<'_> {
         }
         self.put_recorded(&mut task, record, record.new.clone());
         DONE
+    }
+
+    /// A write behind a lost one would leave a path that no replay can follow.
+    pub(crate) fn apply_guarded(&mut self, guarded: &Guarded) -> Reply {
+        let Some(task) = self.claimed(&guarded.claim, State::Running) else { return FENCED };
+        let last_write = self.get(&keys::parts(&task).then(&guarded.part));
+        let has_last_write = last_write.is_some_and(|value| value.starts_with(&guarded.prefix));
+        if !has_last_write || self.summary(&task).updates < guarded.updates {
+            return FENCED;
+        }
+        guarded.inner().map_or(CONFLICT, |command| self.run(&command))
     }
 
     /// Forgets the last failure of a step, because the task has ended or this step has succeeded.

@@ -1,0 +1,102 @@
+//! The turns of calls that a replay skips or answers at once, such as the start of a child or a line of the log.
+//!
+//! In the first run such a call takes a round trip, and other branches go on meanwhile. In a replay its branch would overtake them, and
+//! get a semaphore before them. So its end is a delivery too, if anything else has happened during it. No replay waits for such a
+//! delivery, because the call may have come from inside a step.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::fmt::Display;
+
+use smol_str::{SmolStr, format_smolstr};
+
+use super::events::Delivery;
+use super::{CallId, OpenCall, Replay};
+
+const TURN_PREFIX: &str = "\0turn ";
+
+/// How many turns are recorded between two other deliveries. Parallel steps may report their progress without end.
+const MAX_TURNS_IN_A_ROW: usize = 1_000;
+
+#[derive(Debug, Default)]
+pub(super) struct Turns {
+    /// The numbers of the recorded ones that this run may still ask for.
+    unasked: BTreeSet<u64>,
+    /// How many calls of this sort have begun, and how many have ended.
+    begun: u64,
+    ended: u64,
+    in_a_row: usize,
+}
+
+/// A call that may need a turn.
+#[derive(Debug)]
+pub struct Turn {
+    name: SmolStr,
+    /// See [`Replay::activity`].
+    activity: u64,
+}
+
+pub(super) fn is_turn(delivery: &Delivery) -> bool {
+    delivery.name.starts_with(TURN_PREFIX)
+}
+
+impl Replay {
+    /// A number that rises whenever a call begins or ends.
+    const fn activity(&self) -> u64 {
+        self.last_call + self.ends + self.turns.begun + self.turns.ended
+    }
+
+    /// Begins a call that later runs know by this subject.
+    pub fn begin_turn(&mut self, subject: impl Display) -> Turn {
+        self.turns.begun += 1;
+        Turn { name: format_smolstr!("{TURN_PREFIX}{subject}"), activity: self.activity() }
+    }
+
+    /// That call has failed, or was cancelled.
+    pub const fn drop_turn(&mut self) {
+        self.turns.ended += 1;
+    }
+
+    /// That call has its result. Returns the open call by which it has to wait for its turn, if it has to.
+    pub fn end_turn(&mut self, Turn { name, activity }: &Turn, is_behind: bool) -> Option<CallId> {
+        let has_company = self.activity() != *activity || self.turns.begun > self.turns.ended + 1;
+        self.turns.ended += 1;
+        let recorded = self.recorded.get_mut(name).and_then(VecDeque::pop_front);
+        let delivery = match recorded {
+            Some(recorded) => {
+                self.turns.unasked.remove(&recorded.number);
+                // The branches that got on during the round trip have to get on now.
+                self.is_unsettled = true;
+                recorded
+            }
+            // A new delivery comes behind all recorded ones, and those may need this branch.
+            None if is_behind || !has_company || self.turns.in_a_row >= MAX_TURNS_IN_A_ROW => return None,
+            None => {
+                self.turns.in_a_row += 1;
+                Delivery { name: name.clone(), ..Delivery::default() }
+            }
+        };
+        self.last_call += 1;
+        self.open.insert(self.last_call, OpenCall { delivery, rank: None, ends_before: self.ends });
+        Some(self.last_call)
+    }
+
+    pub(super) fn expect_turn(&mut self, delivery: Delivery) {
+        self.turns.unasked.insert(delivery.number);
+        self.recorded.entry(delivery.name.clone()).or_default().push_back(delivery);
+    }
+
+    /// Whether another branch may be about to ask for a turn that comes before the delivery with this number.
+    pub(super) fn has_turn_before(&self, number: u64) -> bool {
+        self.turns.unasked.first().is_some_and(|first| *first < number)
+    }
+
+    /// The handler gets this delivery.
+    pub(super) fn pass_turns(&mut self, delivery: &Delivery) {
+        if !is_turn(delivery) {
+            self.turns.in_a_row = 0;
+        }
+        if delivery.number > 0 {
+            self.turns.unasked = self.turns.unasked.split_off(&delivery.number);
+        }
+    }
+}
