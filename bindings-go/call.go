@@ -99,6 +99,7 @@ func do[T any](ctx context.Context, on *handle, op string, read func(*answer) T,
 		panic("ponos: nil Context")
 	}
 	if ctx.Err() != nil {
+		on.skipCall(op, args)
 		return result, interrupted(ctx, on, op, false)
 	}
 	c := takeCall()
@@ -111,6 +112,9 @@ func do[T any](ctx context.Context, on *handle, op string, read func(*answer) T,
 	e := readError(&c.answer)
 	if ctx.Err() != nil && e.Kind == ErrClosed {
 		return result, interrupted(ctx, on, op, e.MaybeApplied)
+	}
+	if e.Is(ErrTaskCancelled) {
+		on.ofJob.isCompensating.Store(true)
 	}
 	return result, e
 }

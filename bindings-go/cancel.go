@@ -5,6 +5,7 @@ package ponos
 import (
 	"context"
 	"errors"
+	"slices"
 )
 
 // blameCancel tells the core whether a handler that fails with this error only passes its cancel on.
@@ -14,6 +15,28 @@ func (h *handle) blameCancel(failure error) {
 	if hasCancel, hasOther := sortErrors(failure, &visits); hasCancel {
 		tell(context.Background(), h, "job.blame_cancel", !hasOther)
 	}
+}
+
+// namedCalls are the operations of a job whose first argument names a checkpoint.
+var namedCalls = []string{"job.once", "job.once_with", "job.sleep", "job.wait", "job.first", "job.start", "job.join", "job.join_called"}
+
+// skipCall reports a call whose context was done before it began. Its goroutine may have been quicker in an earlier run.
+func (h *handle) skipCall(op string, args []any) {
+	if slices.Contains(namedCalls, op) && len(args) > 0 {
+		tell(context.Background(), h, "job.skip_call", args[0])
+	}
+}
+
+// afterBranches ends the context of a handler that has returned. If it compensates, its other goroutines may finish first.
+func (j *Job[T]) afterBranches(end func()) {
+	if !j.handle.ofJob.isCompensating.Load() {
+		end()
+		return
+	}
+	go func() {
+		defer end()
+		tell(context.Background(), j.handle, "job.until_over")
+	}()
 }
 
 // sortErrors looks at the innermost errors of a failure, and at those of Ponos. The end of a context is neither sort: an

@@ -103,7 +103,7 @@ func (c coded[T]) work(ctx context.Context, op string, handlers map[string]TaskH
 		if left, limited := job.TimeLeft(); limited {
 			var release context.CancelFunc
 			ctx, release = context.WithTimeoutCause(ctx, left, &Error{Kind: ErrTimeout, Operation: op, Message: "the time of the handler is over"})
-			defer release()
+			defer job.afterBranches(release)
 		}
 		job.handle.ofJob.deadline, _ = ctx.Deadline()
 		hasSucceeded := false

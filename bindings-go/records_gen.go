@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "3ce95dcdfaa9867c"
+var schema = "61dd95b87e010933"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -20,6 +21,8 @@ const maxCallErrors = 10_000
 type runState struct {
 	deadline time.Time // of the handler's context
 	label    string    // of its goroutines
+
+	isCompensating atomic.Bool // a call has returned the cancel of its task
 
 	sync.Mutex
 	timedWaits int // open waits with another deadline, and one more while a goroutine does other work

@@ -89,7 +89,11 @@ func attend[G fmt.Stringer](ctx context.Context, on *handle, kind string, item f
 			ctx, cancel := context.WithCancelCause(values)
 			h.running[number] = cancel
 			h.begun = append(h.begun, func() {
-				defer cancel(nil)
+				if job, isJob := any(given).(interface{ afterBranches(func()) }); isJob {
+					defer job.afterBranches(func() { cancel(nil) })
+				} else {
+					defer cancel(nil)
+				}
 				h.call(ctx, number, given, func() ([]byte, error) { return handler(ctx, cancel, given) })
 			})
 		})

@@ -141,3 +141,58 @@ func TestAWorkflowStopsAtAValueThatItCannotDecode(t *testing.T) {
 		time.Sleep(10 * time.Millisecond)
 	}
 }
+
+func TestAReplayMayCancelTheLoserOfARaceThatAnEarlierRunHasFinished(t *testing.T) {
+	quiet(t)
+	ctx := background(t, time.Minute)
+	pool := ok(PoolOf(ctx, open(t), "p", JSON[int]()))
+	var runs atomic.Int32
+	one := func(context.Context) (int, error) { return 1, nil }
+	order := func(ctx context.Context, job *Job[int]) (int, error) {
+		isFirstRun := runs.Add(1) == 1
+		loser, cancel := context.WithCancel(ctx)
+		defer cancel()
+		if !isFirstRun {
+			cancel()
+		}
+		_, _ = Once(loser, job, "loser", one) // a loser's result is of no use
+		if _, err := Once(ctx, job, "next", one); err != nil {
+			return 0, err
+		}
+		if isFirstRun {
+			return 0, job.Postpone(time.Millisecond)
+		}
+		return Once(ctx, job, "last", one)
+	}
+	ok(pool.Work(ctx, map[string]TaskHandler[int]{"order": order}, Defaults("order", Workflow())))
+	equal(t, ok(ok(pool.Enqueue(ctx, "order", 0)).Result(ctx)), 1)
+}
+
+func TestAGoroutineEndsItsCompensationAfterItsHandlerHasReturned(t *testing.T) {
+	quiet(t)
+	ctx := background(t, time.Minute)
+	pool := ok(PoolOf(ctx, open(t), "p", JSON[int]()))
+	var refunds atomic.Int32
+	waiting := make(chan struct{}, 2)
+	wait := func(ctx context.Context, job *Job[int], name string) error {
+		waiting <- struct{}{}
+		_, _, err := job.Wait(ctx, name, Forever)
+		return err
+	}
+	order := func(ctx context.Context, job *Job[int]) (int, error) {
+		go func() {
+			if errors.Is(wait(ctx, job, "paid"), ErrTaskCancelled) && job.Sleep(ctx, "bank", 200*time.Millisecond) == nil {
+				_, _ = Once(ctx, job, "refund", func(context.Context) (int, error) { return int(refunds.Add(1)), nil }) // it is counted
+			}
+		}()
+		return 0, wait(ctx, job, "packed")
+	}
+	ok(pool.Work(ctx, map[string]TaskHandler[int]{"order": order}, Defaults("order", Workflow())))
+	task := ok(pool.Enqueue(ctx, "order", 0))
+	<-waiting
+	<-waiting
+	check(t, task.Cancel(ctx))
+	_, _ = task.Result(ctx) // its state says how it has ended
+	equal(t, ok(task.Info(ctx)).State, TaskCancelled)
+	equal(t, refunds.Load(), 1)
+}

@@ -819,6 +819,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "job.dead_letter" => {
             &Operation { name: "job.dead_letter", writes: false, local: false, begin: job_dead_letter }
         }
+        "job.until_over" => {
+            &Operation { name: "job.until_over", writes: false, local: false, begin: job_until_over }
+        }
         "job.answer_to" => {
             &Operation { name: "job.answer_to", writes: false, local: true, begin: job_answer_to }
         }
@@ -828,6 +831,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "job.rename" => &Operation { name: "job.rename", writes: false, local: true, begin: job_rename },
         "job.blame_cancel" => {
             &Operation { name: "job.blame_cancel", writes: false, local: true, begin: job_blame_cancel }
+        }
+        "job.skip_call" => {
+            &Operation { name: "job.skip_call", writes: false, local: true, begin: job_skip_call }
         }
         "job.note_lost_process" => &Operation {
             name: "job.note_lost_process",
@@ -3039,6 +3045,11 @@ fn job_dead_letter(on: &Object, _: &mut Args) -> Result<Begun> {
     Ok(waits(on.dead_letter()))
 }
 
+fn job_until_over(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(waits(on.until_over()))
+}
+
 fn job_answer_to(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
@@ -3062,6 +3073,12 @@ fn job_blame_cancel(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let is_only = args.take("the is_only")?;
     Ok(Begun::Ready(on.blame_cancel(is_only)?.into()))
+}
+
+fn job_skip_call(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(Begun::Ready(on.skip_call(name)?.into()))
 }
 
 fn job_note_lost_process(on: &Object, _: &mut Args) -> Result<Begun> {

@@ -54,6 +54,13 @@ impl Job {
     pub async fn dead_letter(self) -> Result<TaskInfo> {
         self.0.job()?.dead_letter().await.map(|(task, info)| TaskInfo::new(&task, info))
     }
+
+    /// Returns when the run is over. Branches that compensate may outlive their handler until then.
+    #[doc(hidden)]
+    pub async fn until_over(self) -> Result<()> {
+        self.0.job()?.until_over().await;
+        Ok(())
+    }
 }
 
 /// # Local
@@ -82,6 +89,13 @@ impl Job {
     #[doc(hidden)]
     pub fn blame_cancel(&self, is_only: bool) -> Result<()> {
         self.0.job()?.blame_cancel(is_only);
+        Ok(())
+    }
+
+    /// Reports that the handler has cancelled a call before it began.
+    #[doc(hidden)]
+    pub fn skip_call(&self, name: String) -> Result<()> {
+        self.0.job()?.skip_call(&name);
         Ok(())
     }
 

@@ -8220,6 +8220,11 @@ public class PonosJob<T : Any> internal constructor(
         return answer.asTaskInfo()
     }
 
+    /** Returns when the run is over. Branches that compensate may outlive their handler until then. */
+    internal suspend fun untilOver() {
+        handle.call("job.until_over")
+    }
+
     /**
      * Answers the last message of this mailbox, if its sender has asked. Otherwise it does nothing.
      *
@@ -8258,6 +8263,13 @@ public class PonosJob<T : Any> internal constructor(
         isOnly: Boolean,
     ) {
         handle.now("job.blame_cancel", isOnly)
+    }
+
+    /** Reports that the handler has cancelled a call before it began. */
+    internal fun skipCall(
+        name: String,
+    ) {
+        handle.now("job.skip_call", name)
     }
 
     /** Reports that the handler fails because its process has died. */

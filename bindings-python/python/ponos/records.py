@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "3ce95dcdfaa9867c"
+SCHEMA = "61dd95b87e010933"
 
 
 class Announcement(Data, Generic[V]):

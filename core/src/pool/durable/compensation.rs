@@ -43,6 +43,12 @@ impl Job {
         self.run.journal().blame_cancel(if is_only { CancelShare::All } else { CancelShare::Some });
     }
 
+    /// Returns when the run is over. Branches that compensate may outlive their handler until then.
+    #[doc(hidden)]
+    pub async fn until_over(&self) {
+        self.run.until(|control| control.is_over).await;
+    }
+
     pub(super) fn is_cancel(error: &Error) -> bool {
         error.has_code(ErrorCode::TaskCancelled)
     }

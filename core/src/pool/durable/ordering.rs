@@ -123,6 +123,14 @@ impl Job {
         !is_stopped && !self.run.task.is_resident()
     }
 
+    /// Reports that the handler has cancelled a call before it began. A replay has the winner of a race at once.
+    #[doc(hidden)]
+    pub fn skip_call(&self, name: &str) {
+        let name = self.stored_name(name);
+        self.run.journal().skip_call(&name);
+        self.run.durable.wakers.order.notify_one();
+    }
+
     /// To be called before a call begins.
     pub(super) fn note_time(&self) {
         let running_ms = self.running_ms();

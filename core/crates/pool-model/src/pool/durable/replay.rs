@@ -334,6 +334,15 @@ impl Replay {
         abandoned.filter_map(|delivery| self.required.remove(&delivery.number)).collect()
     }
 
+    /// No longer requires the next end of this call.
+    pub(super) fn waive_next(&mut self, name: &SmolStr) {
+        self.waive_beginning(name);
+        let Some(recorded) = self.recorded.get_mut(name) else { return };
+        recorded.front().map(|next| self.required.remove(&next.number));
+        // An outcome keeps its place, in case the handler asks again.
+        recorded.pop_front_if(|next| next.end == CallEnd::Abandoned);
+    }
+
     /// No outcome waits for the beginning of this call any more.
     pub(super) fn waive_beginning(&mut self, name: &SmolStr) {
         self.begun.insert(name.clone());

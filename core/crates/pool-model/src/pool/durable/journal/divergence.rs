@@ -10,7 +10,7 @@ use ponos_model::error::quoted;
 use smol_str::{SmolStr, format_smolstr};
 
 use super::Journal;
-use crate::pool::checkpoint::{CheckpointKind, DIVERGENCE_PREFIX, acceptance_name};
+use crate::pool::checkpoint::{CheckpointKind, DIVERGENCE_PREFIX, acceptance_name, timeout_name};
 use crate::pool::durable::replay::events::Event;
 use crate::pool::durable::replay::markers::Marker;
 
@@ -116,6 +116,14 @@ impl Journal {
             let last_outcome = delivered.map(|(_, stored)| stored.checkpoint.outcome_time()).max();
             (began(&newest) >= last_outcome).then_some(newest)
         })
+    }
+
+    /// The handler has cancelled a call before it began. An earlier run may have got further with it.
+    pub fn skip_call(&mut self, name: &str) {
+        for name in [name.into(), SmolStr::from(timeout_name(name, 1))] {
+            self.replay.waive_next(&name);
+            self.unreached.remove(&name);
+        }
     }
 
     /// Logs that the handler has cancelled the call of this child.
