@@ -113,3 +113,58 @@ fn a_compensation_waits_for_its_slow_child_after_another_branch_has_passed_the_c
         Ok(())
     });
 }
+
+#[test]
+fn a_branch_that_is_in_a_timer_of_its_language_ends_its_compensation() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        let (other, notes) = (job.clone(), world.clone());
+        tokio::spawn(async move {
+            other.wait("paid", None).await.unwrap_err();
+            sleep(seconds(1)).await;
+            notes.step(&other, "refund").await
+        });
+        job.wait("packed", None).await.map(drop)
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let _worker = world.deploy(&pool, order).await?;
+        let task = pool.enqueue("order", "").await?;
+        sleep(seconds(1) / 2).await;
+        task.cancel().await?;
+        sleep(seconds(30)).await;
+        assert_eq!(
+            (task.info().await?.state, world.effects()),
+            (TaskState::Cancelled, vec!["refund".to_owned()])
+        );
+        Ok(())
+    });
+}
+
+#[test]
+fn a_step_that_waits_for_the_next_worker_gets_the_cancel() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        let ship = async {
+            sleep(seconds(1) / 2).await;
+            world.step(&job, "ship").await
+        };
+        let wait = undone(&job, &world, "refund", async { job.wait("packed", None).await.map(drop) });
+        let (_, _, waited) = tokio::join!(world.step(&job, "charge"), ship, wait);
+        waited
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let worker = world.deploy(&pool, order).await?;
+        let task = pool.enqueue("order", "").await?;
+        sleep(seconds(1) / 4).await;
+        let cancel = async {
+            sleep(seconds(1) / 2).await;
+            task.cancel().await
+        };
+        tokio::join!(worker.close(), cancel).1?;
+        let _worker = world.deploy(&pool, order).await?;
+        sleep(seconds(30)).await;
+        assert_eq!(task.info().await?.state, TaskState::Cancelled);
+        assert_eq!(world.effects(), ["charge", "refund"]);
+        Ok(())
+    });
+}

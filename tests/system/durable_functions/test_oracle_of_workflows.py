@@ -27,7 +27,7 @@ from oracle.declared.edits import drawn_program
 from oracle.declared.report import categories_of, described, summary
 from oracle.declared.verdict import differences
 
-pytestmark = pytest.mark.tier("full")
+pytestmark = pytest.mark.tier("long")
 
 
 def listed(variable: str) -> list[str]:

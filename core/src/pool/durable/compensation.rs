@@ -130,6 +130,9 @@ impl Runner {
         let job = Job::new(self.clone(), run.clone()).uncounted();
         let mut last_ends = None;
         let mut quiet_since = job.engine_time();
+        let mut quiet_ms = 0;
+        // A branch may be between two calls, such as in a timer of its language.
+        let min_quiet_ms = if self.is_workflow(run) { PASS_OVER_MS } else { 0 };
         loop {
             tick().await;
             job.let_language_run().await;
@@ -140,10 +143,15 @@ impl Runner {
             }
             if has_moved || journal.is_working() || journal.replay.has_ready() {
                 quiet_since = job.engine_time();
+                quiet_ms = 0;
                 continue;
             }
+            quiet_ms += TICK_MS;
             let horizon = quiet_since + RUNNING_BRANCH_MS;
             let open = journal.open_compensation(horizon).cloned();
+            if open.is_none() && quiet_ms < min_quiet_ms {
+                continue;
+            }
             if open.is_none() || job.engine_time() > horizon {
                 return journal.cut_off(open);
             }

@@ -212,7 +212,7 @@ impl Job {
         self.until_on_path(name).await?;
         {
             let mut journal = self.run.journal();
-            if journal.is_cancel_pending() && !journal.is_spared(name) {
+            if journal.cancel_hits_step(name) {
                 return Err(Self::interruption());
             }
             journal.go_past_failures(name);
@@ -230,8 +230,23 @@ impl Job {
             return self.check_open().map(|()| work);
         }
         drop(work);
-        self.hand_over().await?;
+        // Another branch may raise the cancel meanwhile. The next run would then take this step for a compensation.
+        tokio::select! {
+            biased;
+            () = self.until_cancel_hits(name) => return Err(Self::interruption()),
+            handed_over = self.hand_over() => handed_over?,
+        }
         self.work(name)
+    }
+
+    async fn until_cancel_hits(&self, name: &str) {
+        loop {
+            let outcomes = self.run.durable.wakers.outcomes.notified();
+            if self.run.journal().cancel_hits_step(name) {
+                return;
+            }
+            outcomes.await;
+        }
     }
 
     /// Gives the task to another worker as soon as its running functions have stored their results.

@@ -36,6 +36,11 @@ impl Job {
             open.end_in_order(recorded.clone()).await?;
             return Err(self.hand_out_refusal(name, &recorded));
         }
+        // A run may have been stopped between the refusal and its record, and the ends of other branches then wait for it.
+        if self.run.journal().replay.is_behind() {
+            self.run.journal().replay.waive_beginning(&name);
+            self.run.durable.wakers.order.notify_one();
+        }
         match call.await {
             Err(error) if self.records_refusal(subject, &error) => {
                 let refusal = error_end(

@@ -63,6 +63,7 @@ impl Job {
             }
         };
         let stored = self.in_turn(name, stored).await?;
+        self.run.journal().replay.note_fixed_value();
         let value = str::from_utf8(&stored.value).ok().and_then(|text| text.parse().ok());
         value.filter(|_| stored.checkpoint.number() == Some(UNORDERED)).ok_or_else(|| {
             self.lasting(ErrorKind::Invalid, name, "was made by another call: give this one another name")
@@ -112,7 +113,7 @@ impl Job {
     }
 
     /// The name under which this task stores a call.
-    pub(super) fn stored_name<'a>(&self, name: &'a str) -> std::borrow::Cow<'a, str> {
+    pub(in crate::pool::durable) fn stored_name<'a>(&self, name: &'a str) -> std::borrow::Cow<'a, str> {
         if !self.run.durable.names.lock().earlier.contains_key(name) {
             return name.into();
         }

@@ -344,7 +344,7 @@ impl Replay {
     }
 
     /// No outcome waits for the beginning of this call any more.
-    pub(super) fn waive_beginning(&mut self, name: &SmolStr) {
+    pub fn waive_beginning(&mut self, name: &SmolStr) {
         self.begun.insert(name.clone());
     }
 

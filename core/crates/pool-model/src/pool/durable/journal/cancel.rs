@@ -80,6 +80,12 @@ impl Journal {
         self.cancel.spared.iter().any(|spared| spared == name || *spared == start_name(name))
     }
 
+    /// Whether this new step gets the cancel.
+    #[must_use]
+    pub fn cancel_hits_step(&self, name: &str) -> bool {
+        self.is_cancel_pending() && !self.is_spared(name)
+    }
+
     /// Whether this wait gets the cancel.
     #[must_use]
     pub fn cancel_ends_wait(&self, wait: &Wait) -> bool {

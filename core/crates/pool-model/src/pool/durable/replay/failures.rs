@@ -119,6 +119,11 @@ impl Replay {
             .map(|error| &error.name)
     }
 
+    /// The handler has got a stored time, a UUID or the marker of a change, which counts as an outcome there.
+    pub const fn note_fixed_value(&mut self) {
+        self.failures.last_outcome = self.last_number;
+    }
+
     /// Lets later attempts get the errors of this function again, although the handler fails with them.
     pub fn keep_errors(&mut self, name: &str) {
         let Failures { errors, passed, .. } = &mut self.failures;
