@@ -168,3 +168,24 @@ fn a_step_that_waits_for_the_next_worker_gets_the_cancel() {
         Ok(())
     });
 }
+
+#[test]
+fn a_branch_that_begins_its_call_a_moment_later_gets_the_cancel_too() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        let ship = async {
+            sleep(seconds(1) * 3 / 4).await;
+            world.step(&job, "ship").await
+        };
+        tokio::join!(job.wait("packed", None), ship).0.map(drop)
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let _worker = world.deploy(&pool, order).await?;
+        let task = pool.enqueue("order", "").await?;
+        sleep(seconds(1) / 2).await;
+        task.cancel().await?;
+        sleep(seconds(30)).await;
+        assert_eq!((task.info().await?.state, world.effects()), (TaskState::Cancelled, vec![]));
+        Ok(())
+    });
+}

@@ -205,10 +205,10 @@ async def resume_durable_functions(client, defaults):
         return "a function of once has run again"
 
     async def resume(job):
+        receipt = await job.once("charge", repeated)
         # A workflow gets the class of the step's error, if that release has stored it.
         with pytest.raises(Exception if defaults else ponos.PonosError, match="sold out"):
             await job.once("reserve", repeated, retries=0)
-        receipt = await job.once("charge", repeated)
         return [receipt, await job.wait("approval"), await job.wait("address"), await job.join("invoice")]
 
     async with pool.work({"order": resume, "invoice": lambda job: job.payload * 2}, defaults=defaults):

@@ -21,6 +21,8 @@ use crate::pool::worker::runner::Runner;
 
 /// The end of the error that the handler gets.
 const CANCEL_ADVICE: &str = "compensate, and then pass this error on";
+/// How long a cancel waits for a branch that is between two calls. A later call of that branch counts as a compensation.
+const LATE_BRANCH_MS: u64 = 500;
 
 impl Job {
     /// Why the task ends, once a call has failed for that reason: `cancelled` or `expired`. See
@@ -93,6 +95,7 @@ impl Job {
     /// Waits until each branch stands at a call, so that none goes on while another compensates. Then it cancels the children.
     async fn decide_cancel(&self) -> Result<()> {
         let _no_suspension = self.work(CANCEL_SIGNAL)?;
+        let min_quiet_ms = if self.is_workflow() { LATE_BRANCH_MS } else { TICK_MS };
         let mut quiet_ms = 0;
         // The call may be inside a function of `once`, which cannot end without it.
         for _ in 0..RUNNING_BRANCH_MS / TICK_MS {
@@ -101,7 +104,7 @@ impl Job {
                 // The open calls may all have lost a race, and then nobody would see their errors.
                 let may_lack_branch = journal.replay.is_behind() || journal.replay.are_all_overtaken();
                 if !journal.is_cancel_pending()
-                    || quiet_ms >= if may_lack_branch { PASS_OVER_MS } else { TICK_MS }
+                    || quiet_ms >= if may_lack_branch { PASS_OVER_MS } else { min_quiet_ms }
                 {
                     break;
                 }

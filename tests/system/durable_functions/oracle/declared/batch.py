@@ -160,13 +160,17 @@ class Batch(batch.Batch):
                 self.obstacles[number, event.key].cancel()
         elif (event.what, event.key) == ("ask", f"0/{DEPLOY}") and not self.marks:
             self.held.add(number)
-        elif not (CANCEL in event.key and self.is_of_lost_run(number, event)):
+        elif CANCEL in event.key and self.is_of_lost_run(number, event):
+            self.known.discard((number, event.what, event.key))
+        else:
             super().answer(number, event)
 
     def is_of_lost_run(self, number: int, event: Event) -> bool:
         """Such a run is ahead of its task, and a cancel must not come before its place."""
         case = self.cases[number]
-        return "loss" in self.marks and any(it.run == event.run for it in case.events[: case.index_of("loss")])
+        return "loss" in self.marks and any(
+            it.run == event.run for it in case.events[: case.index_of("loss")]
+        )
 
     def signal(self, number: int, key: str) -> None:
         _, _, name = key.partition("/")

@@ -4,7 +4,7 @@
 //! get a semaphore before them. So its end is a delivery too, if anything else has happened during it. No replay waits for such a
 //! delivery, because the call may have come from inside a step.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt::Display;
 
 use smol_str::{SmolStr, format_smolstr};
@@ -25,6 +25,8 @@ pub(super) struct Turns {
     begun: u64,
     ended: u64,
     in_a_row: usize,
+    /// How often each subject has begun since the last other delivery. Only some of those calls may have a record.
+    repeats: BTreeMap<SmolStr, usize>,
 }
 
 /// A call that may need a turn.
@@ -48,7 +50,13 @@ impl Replay {
     /// Begins a call that later runs know by this subject.
     pub fn begin_turn(&mut self, subject: impl Display) -> Turn {
         self.turns.begun += 1;
-        Turn { name: format_smolstr!("{TURN_PREFIX}{subject}"), activity: self.activity() }
+        let subject = format_smolstr!("{TURN_PREFIX}{subject}");
+        let repeats = self.turns.repeats.get(&subject).copied().unwrap_or(0);
+        let name = if repeats == 0 { subject.clone() } else { format_smolstr!("{subject}\0{repeats}") };
+        if self.turns.repeats.len() < MAX_TURNS_IN_A_ROW {
+            self.turns.repeats.insert(subject, repeats + 1);
+        }
+        Turn { name, activity: self.activity() }
     }
 
     /// That call has failed, or was cancelled.
@@ -94,6 +102,7 @@ impl Replay {
     pub(super) fn pass_turns(&mut self, delivery: &Delivery) {
         if !is_turn(delivery) {
             self.turns.in_a_row = 0;
+            self.turns.repeats.clear();
         }
         if delivery.number > 0 {
             self.turns.unasked = self.turns.unasked.split_off(&delivery.number);
