@@ -196,6 +196,10 @@ impl Task {
         let known = self.local.tip();
         let tip = unexpired_tip(&*self.link, &self.tracker).await?;
         if tip.is_none() {
+            // A destroy deletes the log, so only its message tells it from a loss. A client that may not write does without.
+            if !self.local.view().entries.is_empty() {
+                drop(self.link.await_messages().await);
+            }
             self.local.note_end(known, self.tracker.has_ttl());
         }
         Ok(tip)

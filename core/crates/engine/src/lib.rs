@@ -317,6 +317,11 @@ pub trait MapEngine: Send + Sync {
     /// The newest position; `None` if the map does not exist.
     fn tip(&self) -> Reply<'_, Option<Tip>>;
 
+    /// Waits until the listener has the messages of all earlier changes, if a read can overtake them.
+    fn await_messages(&self) -> Reply<'_, ()> {
+        Box::pin(ready(Ok(())))
+    }
+
     /// A copy has found that the engine has another history than the one up to this change.
     fn report_fork(&self, _known: Position) {}
 

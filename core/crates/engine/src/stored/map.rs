@@ -23,6 +23,11 @@ impl MapEngine for StoredMap {
         self.handle.read(map::tip)
     }
 
+    /// The answer to a command follows them.
+    fn await_messages(&self) -> Reply<'_, ()> {
+        self.handle.store.apply(Command::Ping)
+    }
+
     fn scan(&self, cursor: u64) -> Reply<'_, Page> {
         self.scan_some(cursor, PAGE)
     }
