@@ -10,7 +10,7 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 from pathlib import Path
 
@@ -29,18 +29,28 @@ STEADY_TASKS_PER_SECOND = 200
 LIGHT_TASKS_PER_SECOND = 4
 ENQUEUE_SECONDS = 3
 OVERLOAD_SECONDS = 60
-#: On a machine that cannot run this many, the best rate is already that of an overload.
-FIRST_OFFERED_TASKS_PER_SECOND = 400.0
+OVERLOAD_PRODUCERS = 200
+FEW_PRODUCERS = (1, 2, 4, 8)
+#: Workers keep up with their producers if they run this share of the tasks meanwhile.
+KEPT_UP = 0.9
+FLOOD_REPORT_TASKS = 20
+ORDINARY_WORKERS = 20
+ORDINARY_TASKS_PER_SECOND = (50, 200)
+ORDINARY_SECONDS = 10
 #: More than a pool keeps by default.
 TASKS_TO_FILL_RETENTION = 110_000
 PAYLOAD = json.dumps({"sent": 0, "data": "x" * 100})
 PLAIN_INSERT = f"INSERT INTO plain (payload) VALUES ('{PAYLOAD}')"
 ENQUEUE = f"SELECT ponos.enqueue('bench', 'work', '{PAYLOAD}')"
 
-PARTS = ["backlog", "wait", "steady", "enqueue", "few_workers", "many_workers", "overload", "sql", "snapshot"]
+PARTS = [
+    *("backlog", "wait", "steady", "enqueue", "enqueue_alone", "deployment", "idle"),
+    *("few_workers", "many_workers", "overload", "sql", "snapshot"),
+]
 
 Sample = dict[str, object]
-Reports = queue.Queue[tuple[float, str, int]]
+Report = tuple[float, str, int]
+Reports = queue.Queue[Report]
 
 
 def collect(worker: subprocess.Popen[str], reports: Reports) -> None:
@@ -58,14 +68,19 @@ def wait_for_silence(reports: Reports) -> None:
         time.sleep(1)
 
 
+def values(reports: Iterable[Report], wanted: str) -> list[int]:
+    return [number for _, word, number in reports if word == wanted]
+
+
 class Bench:
     """A system's program, and its server."""
 
-    def __init__(self, program: list[str], server: Postgres, url: str, tasks: int) -> None:
+    def __init__(self, program: list[str], server: Postgres, url: str, tasks: int, retained: int) -> None:
         self.program = [*program, url]
         self.server = server
         self.url = url
         self.tasks = tasks
+        self.retained = retained
 
     def fill(self, tasks: int) -> None:
         subprocess.run([*self.program, "fill", str(tasks)], check=True)
@@ -120,7 +135,17 @@ class Bench:
         rate = (marks[-1][1] - marks[0][1]) / (marks[-1][0] - marks[0][0])
         return rate, (seconds_after - seconds) * 1e6 / done, (wal_after - wal) / done
 
+    def fill_retention(self) -> None:
+        """From then on, each task of Ponos also deletes an old one."""
+        self.fill(self.retained)
+        with self.workers() as reports:
+            done = 0
+            while done < self.retained:
+                done += sum(values([reports.get(timeout=PATIENCE)], "done"))
+            time.sleep(1)
+
     def backlog(self) -> Iterator[Sample]:
+        self.fill_retention()
         rate, microseconds, wal = self.drain()
         yield {"bench": "backlog", "ops_per_s": rate}
         yield {"bench": "server_time", "mean_us": microseconds}
@@ -140,7 +165,7 @@ class Bench:
                 after, _ = self.spent()
                 caller.communicate()
             time.sleep(0.5)
-        waits = [number for _, word, number in measured if word == "waited"]
+        waits = values(measured, "waited")
         return statistics.median(waits), (after - before) * 1e6 / len(waits)
 
     def wait(self) -> Iterator[Sample]:
@@ -151,11 +176,42 @@ class Bench:
         yield {"bench": "steady_wait", "p50_us": wait}
         yield {"bench": "steady_server_time", "mean_us": server_time}
 
+    def enqueues_per_second(self) -> float:
+        return int(subprocess.check_output([*self.program, "loop", str(ENQUEUE_SECONDS)])) / ENQUEUE_SECONDS
+
     def enqueue(self) -> Iterator[Sample]:
         with self.workers():
             time.sleep(1)
-            count = int(subprocess.check_output([*self.program, "loop", str(ENQUEUE_SECONDS)]))
-        yield {"bench": "lone_enqueue", "ops_per_s": count / ENQUEUE_SECONDS}
+            yield {"bench": "lone_enqueue", "ops_per_s": self.enqueues_per_second()}
+
+    def enqueue_alone(self) -> Iterator[Sample]:
+        yield {"bench": "enqueue_alone", "ops_per_s": self.enqueues_per_second()}
+
+    def deployment(self) -> Iterator[Sample]:
+        with self.workers(ORDINARY_WORKERS) as runs:
+            for per_second in ORDINARY_TASKS_PER_SECOND:
+                with self.started(MANY_CLIENTS, "trickle", 1000 * MANY_CLIENTS // per_second) as calls:
+                    # Each session has to compile the functions that it calls.
+                    time.sleep(5)
+                    skipped_runs, skipped_calls = runs.qsize(), calls.qsize()
+                    before, _ = self.spent()
+                    time.sleep(ORDINARY_SECONDS)
+                    waits = values(list(runs.queue)[skipped_runs:], "waited")
+                    times = values(list(calls.queue)[skipped_calls:], "took")
+                    after, _ = self.spent()
+                name = f"deployment_{per_second}"
+                yield {"bench": f"{name}_server_time", "mean_us": (after - before) * 1e6 / len(waits)}
+                yield {"bench": f"{name}_enqueue", "p50_us": statistics.median(times)}
+                yield {"bench": f"{name}_wait", "p50_us": statistics.median(waits)}
+
+    def idle(self) -> Iterator[Sample]:
+        with self.workers(ORDINARY_WORKERS):
+            time.sleep(ORDINARY_SECONDS)
+            seconds, wal = self.spent()
+            time.sleep(ORDINARY_SECONDS)
+            seconds_after, wal_after = self.spent()
+        yield {"bench": "idle_server_time", "mean_us": (seconds_after - seconds) * 1e6 / ORDINARY_SECONDS}
+        yield {"bench": "idle_wal_bytes", "count": (wal_after - wal) / ORDINARY_SECONDS}
 
     def few_workers(self) -> Iterator[Sample]:
         yield {"bench": "few_workers", "mean_us": self.send(LIGHT_TASKS_PER_SECOND, 10)[1]}
@@ -163,32 +219,26 @@ class Bench:
     def many_workers(self) -> Iterator[Sample]:
         yield {"bench": "many_workers", "mean_us": self.send(LIGHT_TASKS_PER_SECOND, 10, MANY_CLIENTS)[1]}
 
-    def flood(self, runs: Reports, per_second: float, seconds: float) -> tuple[float, int]:
-        """Many clients offer a load. Returns the rate of the tasks that run meanwhile, and the number of failed calls."""
-        with self.started(MANY_CLIENTS, "flood", round(per_second / MANY_CLIENTS)) as failures:
-            time.sleep(2.5)
-            skipped = runs.qsize()
+    def flood(self, runs: Reports, producers: int, seconds: float) -> tuple[float, float, int]:
+        """Returns how many tasks are added and run in a second, and the number of failed calls."""
+        with self.started(producers, "flood", FLOOD_REPORT_TASKS) as calls:
+            time.sleep(1)
+            skipped_runs, skipped_calls = runs.qsize(), calls.qsize()
             time.sleep(seconds)
-            measured = list(runs.queue)[skipped:]
+            ran = sum(values(list(runs.queue)[skipped_runs:], "done"))
+            added = sum(values(list(calls.queue)[skipped_calls:], "added"))
+            failures = len(values(list(calls.queue), "failed"))
         # The next measurement begins without a backlog.
         wait_for_silence(runs)
-        return sum(count for _, word, count in measured if word == "done") / seconds, failures.qsize()
+        return added / seconds, ran / seconds, failures
 
     def overload(self) -> Iterator[Sample]:
-        # From then on each task also deletes an old one. Both rates have to include that work.
-        self.fill(TASKS_TO_FILL_RETENTION)
-        offered = FIRST_OFFERED_TASKS_PER_SECOND
-        best = 0.0
+        self.fill_retention()
         with self.workers() as runs:
-            wait_for_silence(runs)
-            while True:
-                rate, _ = self.flood(runs, offered, 4)
-                best = max(best, rate)
-                if rate < 0.9 * offered:
-                    break
-                offered *= 1.5
-            rate, failures = self.flood(runs, 2 * best, OVERLOAD_SECONDS)
-        serials = [number for _, word, number in runs.queue if word == "ran"]
+            steady = [self.flood(runs, producers, 4) for producers in FEW_PRODUCERS]
+            best = max(ran for added, ran, _ in steady if ran >= KEPT_UP * added)
+            _, rate, failures = self.flood(runs, OVERLOAD_PRODUCERS, OVERLOAD_SECONDS)
+        serials = values(runs.queue, "ran")
         yield {"bench": "best_load", "ops_per_s": best}
         yield {"bench": "overload", "ops_per_s": rate}
         yield {"bench": "overload_failed_calls", "count": failures}
@@ -224,17 +274,18 @@ def main() -> None:
     parser.add_argument("parts", nargs="+", choices=PARTS)
     parser.add_argument("--loopback", action="store_true", help="without the delay of a millisecond")
     parser.add_argument("--tasks", type=int, default=40_000, help="the size of a backlog")
+    parser.add_argument("--retained", type=int, default=TASKS_TO_FILL_RETENTION, help="how many tasks have ended before")
     parser.add_argument("--minutes", type=float, default=10, help="how long the snapshot is held")
     arguments = parser.parse_args()
     program = SYSTEMS[arguments.system]()
     for part in arguments.parts:
         with (
-            Postgres("shared_buffers=512MB", "max_wal_size=4GB", "max_connections=200") as server,
+            Postgres("shared_buffers=512MB", "max_wal_size=4GB", "max_connections=400") as server,
             running(*proxy(), str(server.port)) as slow,
         ):
             port = server.port if arguments.loopback else int(first_line(slow))
             url = f"postgres://ponos@127.0.0.1:{port}/postgres?sslmode=disable"
-            bench = Bench(program, server, url, arguments.tasks)
+            bench = Bench(program, server, url, arguments.tasks, arguments.retained)
             bench.fill(0)
             for sample in bench.snapshot(arguments.minutes) if part == "snapshot" else getattr(bench, part)():
                 print(json.dumps({"params": {}, **sample}), flush=True)

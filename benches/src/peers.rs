@@ -195,16 +195,30 @@ fn postgres(root: &Path) -> Vec<Peer> {
             root,
             "postgres",
             label,
-            &[&["measure.py", "--loopback", name, "backlog", "steady", "enqueue"], more].concat(),
+            &[
+                &[
+                    "measure.py",
+                    "--loopback",
+                    name,
+                    "backlog",
+                    "steady",
+                    "enqueue",
+                    "enqueue_alone",
+                    "deployment",
+                    "idle",
+                ],
+                more,
+            ]
+            .concat(),
         )
     };
     vec![
         on_loopback("river, loopback", "river", &[]),
         on_loopback("ponos go, loopback", "ponos go", &["few_workers", "many_workers", "overload"]),
-        system("river", &["steady", "enqueue"]),
-        system("ponos go", &["steady", "enqueue", "sql", "snapshot"]),
-        system("graphile-worker", &[]),
-        system("bullmq", &["--tasks", "8000"]),
+        system("river", &["steady", "enqueue", "deployment"]),
+        system("ponos go", &["steady", "enqueue", "deployment", "sql", "snapshot"]),
+        system("graphile-worker", &["--retained", "0"]),
+        system("bullmq", &["--tasks", "8000", "--retained", "0"]),
         system("ponos node", &[]),
     ]
 }

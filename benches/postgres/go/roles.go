@@ -5,6 +5,7 @@ import (
 	"bufio"
 	"fmt"
 	"log"
+	"math/rand/v2"
 	"os"
 	"strconv"
 	"strings"
@@ -44,6 +45,8 @@ func main() {
 		loop(q, time.Duration(number)*time.Second)
 	case "flood":
 		flood(q, number)
+	case "trickle":
+		trickle(q, time.Duration(number)*time.Millisecond)
 	default:
 		work(q, number)
 	}
@@ -94,27 +97,28 @@ func loop(q queue, duration time.Duration) {
 	fmt.Println(count)
 }
 
-// flood offers numbered tasks at a rate until it is killed. Like a web server, it sheds load when all its callers wait.
-func flood(q queue, perSecond int) {
-	const maxCallers = 128
-	callers := make(chan struct{}, maxCallers)
+// flood adds one numbered task after the other until it is killed. It reports them in groups of this size.
+func flood(q queue, group int) {
 	waitForStart()
-	began := time.Now()
-	offered := 0
-	for range time.Tick(20 * time.Millisecond) {
-		for ; offered < int(time.Since(began).Seconds()*float64(perSecond)); offered++ {
-			if len(callers) == maxCallers {
-				continue
-			}
-			callers <- struct{}{}
-			one := task{Serial: int64(os.Getpid())<<32 + int64(offered), Data: data}
-			go func() {
-				if q.enqueue(one) != nil {
-					fmt.Println("failed 1")
-				}
-				<-callers
-			}()
+	for count := 1; ; count++ {
+		if q.enqueue(task{Serial: int64(os.Getpid())<<32 + int64(count), Data: data}) != nil {
+			fmt.Println("failed 1")
 		}
+		if count%group == 0 {
+			fmt.Println("added", group)
+		}
+	}
+}
+
+// trickle adds tasks at random times, as a web process does, until it is killed. It prints how long each call took.
+func trickle(q queue, meanPause time.Duration) {
+	waitForStart()
+	for next := time.Now(); ; {
+		next = next.Add(time.Duration(rand.ExpFloat64() * float64(meanPause)))
+		time.Sleep(time.Until(next))
+		began := time.Now()
+		check(q.enqueue(task{Sent: began.UnixMicro(), Data: data}))
+		fmt.Println("took", time.Since(began).Microseconds())
 	}
 }
 

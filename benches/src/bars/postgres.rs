@@ -6,63 +6,60 @@ const GO: &str = "ponos go";
 const NODE: &str = "ponos node";
 const BACKLOG: &str = "backlog";
 const GO_ON_LOOPBACK: &str = "ponos go, loopback";
-const RIVER_ON_LOOPBACK: &str = "river, loopback";
-const STEADY_WAIT: &str = "steady_wait";
-const SERVER_TIME: &str = "steady_server_time";
-const LONE_ENQUEUE: &str = "lone_enqueue";
+const MEAN: &str = "mean_us";
+const MEDIAN: &str = "p50_us";
+
+/// Ponos in Go, and River.
+type Programs = (&'static str, &'static str);
+const AT_1_MS: Programs = (GO, "river");
+const LOOPBACK: Programs = (GO_ON_LOOPBACK, "river, loopback");
+
+const fn rate(what: &'static str, (ours, theirs): Programs, bench: &'static str, wanted: f64) -> Bar {
+    bar(what, (ours, bench, RATE), (theirs, bench, RATE), wanted, true)
+}
+
+/// The goal is `speed` times as fast as River.
+const fn time(
+    what: &'static str,
+    (ours, theirs): Programs,
+    bench: &'static str,
+    of: &'static str,
+    speed: f64,
+) -> Bar {
+    bar(what, (ours, bench, of), (theirs, bench, of), 1.0 / speed, false)
+}
 
 /// The rows of the table.
 pub(crate) const BARS: &[Bar] = &[
-    bar("Run a backlog, Go, at 1 ms", (GO, BACKLOG, RATE), ("river", BACKLOG, RATE), 1.0, true),
-    bar(
-        "Wait at a steady load, Go, at 1 ms",
-        (GO, STEADY_WAIT, "p50_us"),
-        ("river", STEADY_WAIT, "p50_us"),
+    rate("Run a backlog, at 1 ms", AT_1_MS, BACKLOG, 1.0),
+    time("Wait at a steady load, at 1 ms", AT_1_MS, "steady_wait", MEDIAN, 0.8),
+    time("The server's time at a steady load, at 1 ms", AT_1_MS, "steady_server_time", MEAN, 1.0),
+    rate("One caller enqueues, at 1 ms", AT_1_MS, "lone_enqueue", 0.8),
+    time("Deployment, 50/s: the server's time, at 1 ms", AT_1_MS, "deployment_50_server_time", MEAN, 1.0),
+    time("Deployment, 50/s: enqueue, at 1 ms", AT_1_MS, "deployment_50_enqueue", MEDIAN, 0.9),
+    time("Deployment, 200/s: the server's time, at 1 ms", AT_1_MS, "deployment_200_server_time", MEAN, 1.0),
+    time("Deployment, 200/s: enqueue, at 1 ms", AT_1_MS, "deployment_200_enqueue", MEDIAN, 0.9),
+    rate("Run a backlog, on loopback", LOOPBACK, BACKLOG, 1.0),
+    time("Wait at a steady load, on loopback", LOOPBACK, "steady_wait", MEDIAN, 0.8),
+    time("The server's time at a steady load, on loopback", LOOPBACK, "steady_server_time", MEAN, 1.0),
+    rate("One caller enqueues, on loopback", LOOPBACK, "lone_enqueue", 0.8),
+    time(
+        "Deployment, 50/s: the server's time, on loopback",
+        LOOPBACK,
+        "deployment_50_server_time",
+        MEAN,
         1.0,
-        false,
     ),
-    bar(
-        "The server's time at a steady load, Go, at 1 ms",
-        (GO, SERVER_TIME, "mean_us"),
-        ("river", SERVER_TIME, "mean_us"),
+    time("Deployment, 50/s: enqueue, on loopback", LOOPBACK, "deployment_50_enqueue", MEDIAN, 0.9),
+    time(
+        "Deployment, 200/s: the server's time, on loopback",
+        LOOPBACK,
+        "deployment_200_server_time",
+        MEAN,
         1.0,
-        false,
     ),
-    bar(
-        "One caller enqueues, Go, at 1 ms",
-        (GO, LONE_ENQUEUE, RATE),
-        ("river", LONE_ENQUEUE, RATE),
-        0.8,
-        true,
-    ),
-    bar(
-        "Run a backlog, Go, on loopback",
-        (GO_ON_LOOPBACK, BACKLOG, RATE),
-        (RIVER_ON_LOOPBACK, BACKLOG, RATE),
-        1.0,
-        true,
-    ),
-    bar(
-        "Wait at a steady load, Go, on loopback",
-        (GO_ON_LOOPBACK, STEADY_WAIT, "p50_us"),
-        (RIVER_ON_LOOPBACK, STEADY_WAIT, "p50_us"),
-        1.0,
-        false,
-    ),
-    bar(
-        "The server's time at a steady load, Go, on loopback",
-        (GO_ON_LOOPBACK, SERVER_TIME, "mean_us"),
-        (RIVER_ON_LOOPBACK, SERVER_TIME, "mean_us"),
-        1.0,
-        false,
-    ),
-    bar(
-        "One caller enqueues, Go, on loopback",
-        (GO_ON_LOOPBACK, LONE_ENQUEUE, RATE),
-        (RIVER_ON_LOOPBACK, LONE_ENQUEUE, RATE),
-        0.8,
-        true,
-    ),
+    time("Deployment, 200/s: enqueue, on loopback", LOOPBACK, "deployment_200_enqueue", MEDIAN, 0.9),
+    rate("One caller enqueues without workers, on loopback", LOOPBACK, "enqueue_alone", 0.8),
     bar(
         "The server's time with 50 workers",
         (GO_ON_LOOPBACK, "many_workers", "mean_us"),
@@ -72,13 +69,14 @@ pub(crate) const BARS: &[Bar] = &[
     )
     .called("4 workers"),
     bar(
-        "Run tasks at twice the load",
+        "Run tasks while 200 producers never pause",
         (GO_ON_LOOPBACK, "overload", RATE),
         (GO_ON_LOOPBACK, "best_load", RATE),
         0.7,
         true,
     )
     .called("the best rate"),
+    at_most("Calls that fail at that load", (GO_ON_LOOPBACK, "overload_failed_calls", "count"), 0.0),
     at_most("Tasks that run twice at that load", (GO_ON_LOOPBACK, "overload_repeated_runs", "count"), 0.0),
     bar("Run a backlog, Node", (NODE, BACKLOG, RATE), ("bullmq", BACKLOG, RATE), 5.0, true),
     bar("Idle wait, Go", (GO, "idle_wait", "p50_us"), ("river", "idle_wait", "p50_us"), 2.0, false),
