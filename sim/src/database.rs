@@ -12,7 +12,8 @@ use ponos::engine::stored::{Hub, StoredEngine};
 use ponos::{Error, Ponos, Result, Settings};
 use ponos_applier::model::Model;
 use ponos_applier::server::{
-    Commit, Fetched, Interest, LONG_POLL_TIME, Need, Poll, PollMode, Polled, Purpose, Server, Submitted,
+    Commit, Fetched, Flags, Insert, Inserted, Interest, Need, Poll, PollMode, Polled, Purpose, Requests,
+    Server, Submitted,
 };
 use ponos_applier::{Bell, Remote};
 use ponos_store::backend::{Reply, Subscriber};
@@ -33,6 +34,8 @@ pub struct Costs {
     pub fetches: usize,
     /// Those of them that fetched rows for the applier.
     pub misses: usize,
+    /// Those of them that stored direct requests.
+    pub inserts: usize,
     /// Commits that were stored.
     pub commits: usize,
     /// The rows that these inserted and deleted.
@@ -209,10 +212,32 @@ impl Database {
     }
 
     fn submit(&self, batches: Vec<Submitted>, wakes: bool) {
+        let is_unhurried = |batch: &Submitted| batch.flags.unwrap_or_default().has(Flags::UNHURRIED);
+        let is_hurried = !batches.iter().all(is_unhurried) || self.has_waiters();
         self.model.lock().submit(batches);
-        if wakes && self.model.lock().commits_in_progress == 0 {
+        if wakes && is_hurried {
+            self.wake_applier();
+        }
+    }
+
+    fn insert(&self, insert: &Insert) -> Inserted {
+        let (inserted, wakes) = self.model.lock().insert(self.now(), insert);
+        let is_stored = matches!(inserted, Inserted::Stored { .. });
+        self.costs.lock().inserts += usize::from(is_stored);
+        if wakes || (is_stored && self.has_waiters()) {
+            self.wake_applier();
+        }
+        inserted
+    }
+
+    fn wake_applier(&self) {
+        if self.model.lock().commits_in_progress == 0 {
             self.ring(Bell::submitted);
         }
+    }
+
+    fn has_waiters(&self) -> bool {
+        self.has_line(|line| line.listens_for(Interest::Results))
     }
 
     fn has_line(&self, is_wanted: impl Fn(&Line) -> bool) -> bool {
@@ -222,7 +247,7 @@ impl Database {
 
     fn poll(&self, poll: &Poll) -> Polled {
         let mut polled = self.model.lock().poll(self.now(), poll);
-        polled.has_no_waiters = !self.has_line(|line| line.listens_for(Interest::Results));
+        polled.has_no_waiters = !self.has_waiters();
         // An applier behind a pooler holds no lock to wait for.
         polled.can_wait &=
             self.has_line(|line| line.client == polled.head.applier && line.listens_for(Interest::Nothing));
@@ -240,8 +265,7 @@ impl Database {
         }
         self.committed.notify_waiters();
         let announcement = &commit.announcement;
-        let has_awaited_results = !announcement.result_channels.is_empty()
-            && self.has_line(|line| line.listens_for(Interest::Results));
+        let has_awaited_results = !announcement.result_channels.is_empty() && self.has_waiters();
         if announcement.is_needed() || has_awaited_results {
             self.ring(|bell| bell.committed(commit.mark().number, announcement));
         }
@@ -266,12 +290,12 @@ impl Line {
         let (database, mut polled) =
             self.call(|database| Ok((database.clone(), database.poll(poll)))).await?;
         let began = Instant::now();
-        while poll.mode == PollMode::Long
+        while let PollMode::Long(longest) = poll.mode
             && polled.can_wait
             && polled.messages.is_empty()
-            && began.elapsed() < LONG_POLL_TIME
+            && began.elapsed() < longest
         {
-            _ = timeout_at(began + LONG_POLL_TIME, database.committed.notified()).await;
+            _ = timeout_at(began + longest, database.committed.notified()).await;
             polled = Polled { server_time: began.elapsed(), ..database.poll(poll) };
         }
         let bytes: usize = polled.messages.iter().map(|(_, message)| message.len()).sum();
@@ -351,6 +375,24 @@ impl Server for Line {
             batches.iter_mut().for_each(|batch| batch.data = [&batch.data[..], &[127]].concat().into());
         }
         Box::pin(self.write(move |database| database.submit(batches, wakes)))
+    }
+
+    fn takes_direct_requests(&self) -> bool {
+        true
+    }
+
+    fn insert<'a>(&'a self, insert: &'a Insert) -> Reply<'a, Inserted> {
+        let insert = insert.clone();
+        Box::pin(self.write(move |database| database.insert(&insert)))
+    }
+
+    fn settle<'a>(&'a self, insert: &'a Insert) -> Reply<'a, bool> {
+        let receipt = insert.receipt;
+        Box::pin(self.write(move |database| database.model.lock().settle(receipt)))
+    }
+
+    fn waiting_requests<'a>(&'a self, which: &'a Requests) -> Reply<'a, Option<(u64, u64)>> {
+        Box::pin(self.call(|database| Ok(database.model.lock().span_of(which))))
     }
 
     fn poll<'a>(&'a self, poll: &'a Poll) -> Reply<'a, Polled> {

@@ -10,7 +10,7 @@ use ponos_pool_model::pool::records::Settings;
 use ponos_pool_model::pool::retention::{Keep, Retention};
 use ponos_pool_model::pool::retry::{Retry, UsedUp};
 use ponos_pool_model::pool::task::{DEFAULT_GROUP, Moves, Options, Taken, Unique, While};
-use ponos_pool_model::pool::worker::assign::SLOTS;
+use ponos_pool_model::pool::worker::assign::{self, SLOTS};
 use ponos_pool_model::pool::{NEVER, SlotId};
 
 /// The longest name of a kind, key, tenant or id, in bytes.
@@ -159,9 +159,7 @@ impl PoolOptions {
     }
 
     pub(crate) fn check(&self) -> Result<()> {
-        if !self.slots.is_power_of_two() || self.slots > 1 << 16 {
-            return Err(Error::invalid(format!("slots={} must be a power of two up to 65536", self.slots)));
-        }
+        assign::check_slots(self.slots)?;
         ponos_model::handler::lease::check(self.lease)?;
         name::check_codec(&self.codec)
     }

@@ -106,38 +106,6 @@ fn the_heartbeats_of_many_workers_share_their_notifications() {
     });
 }
 
-#[test]
-fn a_crowd_of_producers_is_paced_but_a_lone_caller_is_not() {
-    simulate(1, async |database| {
-        let _workers = workers(&database, 1).await;
-        let crowd = join_all((10..30).map(async |number| {
-            let (_producer, tasks) = pool(&database, number, false).await;
-            loop {
-                try_join_all((0..2).map(|_| tasks.enqueue("other", ""))).await.unwrap();
-                sleep(ms(10)).await;
-            }
-        }));
-        let story = async {
-            let (_lone, tasks) = pool(&database, 9, false).await;
-            sleep(ms(2_100)).await;
-            let before = tasks.info().await.unwrap().kinds.iter().map(|kind| kind.queued).sum::<u64>();
-            for _ in 0..20 {
-                let next = sleep(ms(20));
-                timeout(ms(10), tasks.enqueue("other", "")).await.unwrap().unwrap();
-                next.await;
-            }
-            let added =
-                tasks.info().await.unwrap().kinds.iter().map(|kind| kind.queued).sum::<u64>() - before;
-            // Unpaced, they would add more than 1,000.
-            assert!((300..600).contains(&added), "{added}");
-        };
-        tokio::select! {
-            _ = crowd => {}
-            () = story => {}
-        }
-    });
-}
-
 const MEASURED_EVENTS: usize = 48;
 
 /// Serves a group on each client. Returns the numbers of those that get the events.

@@ -6,6 +6,7 @@
 )]
 
 mod costs;
+mod direct;
 mod overload;
 mod pushes;
 mod stalls;

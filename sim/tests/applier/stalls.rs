@@ -1,5 +1,6 @@
 //! Writes stall for longer than a caller waits, and reads go on: as while an index is built.
 
+use ponos::Event;
 use ponos::stream::{Sink, SinkOptions};
 use tokio::time::{sleep, timeout};
 
@@ -37,6 +38,24 @@ fn an_event_is_delivered_if_the_request_for_it_is_applied_after_its_timeout() {
             let (_, (), delivered) =
                 tokio::join!(stream.publish("t", "event"), stall, timeout(ms(120_000), delivery));
             assert!(delivered.is_ok(), "a stall of {stall_seconds} s began {delay_ms} ms after the publish");
+        });
+    }
+}
+
+#[test]
+fn a_destroyed_map_is_cleared_also_if_a_read_overtakes_its_message() {
+    for seed in 0..60 {
+        simulate(seed, async move |database| {
+            let ours = database.open(0, false).await.unwrap().map("m").await.unwrap();
+            ours.set("a", "1").await.unwrap();
+            // It gets no notifications, so its messages are up to 100 ms late.
+            let theirs = database.open(1, true).await.unwrap().map("m").await.unwrap();
+            let mut watch = theirs.watch("");
+            assert!(matches!(watch.next().await.unwrap(), Event::Synced { .. }));
+            sleep(ms(3_000)).await;
+            ours.destroy().await.unwrap();
+            let event = watch.next().await.unwrap();
+            assert!(matches!(event, Event::Clear { .. }), "seed {seed}: {event:?}");
         });
     }
 }

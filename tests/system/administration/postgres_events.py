@@ -96,6 +96,16 @@ def only_the_data_is_restored(site):
     until_passes(lambda: site.tool("psql", *options, "--file", site.dump, site.url_of("shop")))
 
 
+@event()
+def only_the_data_is_restored_into_tables_in_use(site):
+    site.back_up("--data-only", "--schema=ponos")
+    site.work_a_while()
+    options = ["--no-psqlrc", "--single-transaction", "--set=ON_ERROR_STOP=1"]
+    assert "TRUNCATE all its tables" in site.tool(
+        "psql", *options, "--file", site.dump, site.url_of("shop"), check=False
+    )
+
+
 @event(loses="recent")
 def a_base_backup_is_restored(site):
     site.tool("pg_basebackup", "--checkpoint=fast", "--no-sync", "--pgdata=base", "--dbname", site.server.url)
@@ -260,6 +270,24 @@ def a_session_crashes(site):
     until(lambda: site.server.log().count(site.server.ready) == 2, "the recovery")
 
 
+@event()
+def a_session_freezes_in_a_commit(site):
+    # The trigger keeps one commit open for long enough to be caught.
+    site.sql("""CREATE SEQUENCE naps; GRANT USAGE ON naps TO PUBLIC;
+        CREATE FUNCTION nap() RETURNS trigger LANGUAGE plpgsql
+        AS $$ BEGIN IF nextval('public.naps') = 1 THEN PERFORM pg_sleep(2); END IF; RETURN NULL; END $$""")
+    trigger = "CREATE TRIGGER nap AFTER INSERT ON ponos.commits EXECUTE FUNCTION nap()"
+    until_passes(lambda: site.sql(trigger))
+    pid = int(
+        until(lambda: site.sql("SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'"), "a commit")
+    )
+    os.kill(pid, signal.SIGSTOP)
+    try:
+        site.expect_outage(f"session {pid} ")
+    finally:
+        os.kill(pid, signal.SIGCONT)
+
+
 @event(keeps_tasks=False)
 def sessions_are_terminated_again_and_again(site):
     for _ in range(100):
@@ -324,9 +352,8 @@ def the_rights_are_revoked(site):
 @event()
 def the_schema_gets_another_owner(site):
     site.sql("CREATE ROLE heir; GRANT heir TO shop")
-    # It may lose a deadlock against a transaction of the application. Without a pause, a series of those
-    # lets some writes through but not every heartbeat, and then a worker has to stop its handlers.
-    until_passes(lambda: site.sql("REASSIGN OWNED BY shop TO heir"), poll_seconds=3)
+    # It may lose a deadlock against a transaction of the application.
+    until_passes(lambda: site.sql("REASSIGN OWNED BY shop TO heir"))
 
 
 @event(keeps_tasks=False)

@@ -22,6 +22,8 @@ class Relay:
         self.sessions = []
         #: All falls silent before the last message of the statement that has these bytes.
         self.cuts_at = None
+        #: All falls silent after that statement is sent.
+        self.loses_answer_to = None
         self.is_silent = False
         #: It reads no more for a while, once, when it has seen these bytes.
         self.stalls_at = None
@@ -55,6 +57,7 @@ class Relay:
                 if self.cuts_at and self.cuts_at in data:
                     data = data[: data.index(SYNC, data.index(self.cuts_at))]
                     self.is_silent = True
+                self.is_silent |= bool(self.loses_answer_to and self.loses_answer_to in data)
                 target.sendall(data)
 
     def drop_clients(self):

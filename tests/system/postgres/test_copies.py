@@ -56,3 +56,9 @@ def test_a_forked_child_has_its_own_connections_and_leaves_those_of_its_parent_a
     assert len(process.said("refused")) == 3
     until(lambda: db.sessions() == sessions, "only the sessions of the parent")
     process.finish()
+
+
+def test_the_requests_of_a_dump_are_not_loaded_into_tables_in_use(db, client):
+    client.pool("jobs")
+    with pytest.raises(psycopg.errors.UniqueViolation, match="cannot be restored"):
+        db.rows("INSERT INTO ponos.inbox (xid, object, fields, data) VALUES (3, '', '{}', '')")

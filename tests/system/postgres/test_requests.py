@@ -331,6 +331,23 @@ def test_a_pool_that_is_newer_than_the_snapshot_takes_a_task(db, client):
     assert client.pool("jobs").task(statement.task_id).info().state == "queued"
 
 
+def test_a_statement_creates_its_pool_again_after_truncate_or_says_why_not(db, client):
+    plain, parted = client.pool("jobs", slots=8, codec=ponos.text), client.pool("many", parts=2)
+    db.rows(
+        "TRUNCATE "
+        + db.value(
+            "SELECT string_agg('ponos.' || tablename, ',') FROM pg_tables WHERE schemaname = %s", db.schema
+        )
+    )
+    statement = plain.enqueue_statement("send", "x")
+    db.rows("SELECT ponos.submit(%s)", statement.parameter)
+    with pytest.raises(psycopg.errors.UndefinedObject, match="TRUNCATE"):
+        db.rows("SELECT ponos.submit(%s)", parted.enqueue_statement("send", b"x").parameter)
+    db.apply_requests()
+    with ponos.sync.open(db.url()) as other:
+        assert other.pool("jobs", slots=8, codec=ponos.text).task(statement.task_id).payload() == "x"
+
+
 def test_no_request_stops_the_schema(db, client):
     client.pool("jobs")
     with pytest.raises(psycopg.errors.InvalidParameterValue):

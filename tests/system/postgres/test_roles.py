@@ -19,7 +19,10 @@ REQUESTS = [
     "SELECT ponos.once('t.first')",
     "SELECT ponos.once_per_task('t.first', '1-0123456789abcdef')",
 ]
-VIEWS = ["SELECT * FROM ponos.tasks", "SELECT * FROM ponos.counts", "SELECT * FROM ponos.requests"]
+VIEWS = [
+    *("SELECT * FROM ponos.tasks", "SELECT * FROM ponos.counts", "SELECT * FROM ponos.requests"),
+    *("SELECT * FROM ponos.task('jobs', 't.first')", "SELECT * FROM ponos.tasks_in('jobs', 'queued')"),
+]
 READS = ["SELECT ponos.poll(NULL, NULL, 1, '{}', NULL)", "SELECT ponos.facts()"]
 WRITES = ["SELECT ponos.retry_refused(0)", "SELECT ponos.discard_refused(0)", "SELECT ponos.submit_batch('')"]
 OWNERS = [

@@ -4,6 +4,7 @@ import time
 
 import ponos.sync
 import pytest
+from observed import finding
 from ponos_testing.tiers import IS_FULL
 from ponos_testing.waiting import HANG_SECONDS, until
 
@@ -42,6 +43,29 @@ def test_searches_do_not_read_the_dead_rows_that_an_old_snapshot_keeps(db, has_w
         reads = db.reads()
     assert reads["rows"][0] > 500
     assert wasteful(reads) == {}
+
+
+@pytest.mark.tier("long")
+@pytest.mark.parametrize("has_written", [False, True])
+def test_the_check_names_the_session_whose_snapshot_keeps_dead_rows(own_db, has_written):
+    db = own_db()
+
+    def after_vacuum():
+        db.rows("VACUUM ponos.rows")
+        return finding(client, "vacuum")
+
+    with ponos.sync.open(db.url()) as client:
+        pool = client.pool("jobs")
+        with db.transaction("read committed" if has_written else "repeatable read") as old:
+            db.rows("SELECT pg_current_xact_id()" if has_written else "SELECT", on=old)
+            with pool.work(ECHO, concurrency=64):
+                for _ in range(4):
+                    pool.task(pool.enqueue_many("echo", [b""] * 1000).tasks[-1]).result(timeout=HANG_SECONDS)
+            with db.transaction("repeatable read") as bystander:
+                db.rows("SELECT", on=bystander)
+                until(lambda: "snapshot" in after_vacuum().message, "the warning")
+                assert f"session {old.info.backend_pid} " in after_vacuum().message
+        until(lambda: after_vacuum().severity == "ok", "the end of the warning")
 
 
 def test_plans_that_were_made_for_empty_tables_suit_full_ones(db):
@@ -150,3 +174,8 @@ def test_each_table_has_a_primary_key_so_a_publication_of_all_tables_breaks_noth
     db.rows("CREATE PUBLICATION everything FOR ALL TABLES")
     endings.callback(db.rows, "DROP PUBLICATION everything")
     run_one_by_one(db, 2)
+
+
+def test_the_check_sees_that_vacuum_is_off_for_one_table(db, client):
+    db.rows("ALTER TABLE ponos.inbox SET (autovacuum_enabled = off)")
+    assert "autovacuum is off for a table" in finding(client, "vacuum").message

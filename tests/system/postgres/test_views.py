@@ -5,6 +5,7 @@ import threading
 from collections import Counter
 
 import ponos.sync
+import psycopg
 import pytest
 from ponos_testing.paths import ROOT
 from ponos_testing.waiting import HANG_SECONDS, until
@@ -161,13 +162,69 @@ def test_counting_reads_no_task(db, client):
         assert db.value(rows_read, on=connection) < 50
 
 
+def test_the_lookups_agree_with_the_view_in_each_state(db, filled):
+    pool, ids = filled
+    pool.limit_key("held", running=0)
+    pool.enqueue("echo", b"", key="held", at_once=2)
+    pool.enqueue("later", b"", after=[pool.enqueue("later", b"", key=NAMES[0], tenant=NAMES[0]).id])
+    rows = db.rows("SELECT * FROM ponos.tasks")
+    for state in STATES:
+        found = db.rows("SELECT * FROM ponos.tasks_in('jobs', %s, scope => 'shop')", state)
+        assert Counter(found) == Counter(row for row in rows if row[6] == state), state
+    for id in ids:
+        assert db.rows("SELECT * FROM ponos.task('jobs', %s, scope => 'shop')", id) == [
+            row for row in rows if row[2] == id
+        ]
+    assert db.rows("SELECT * FROM ponos.tasks_in('jobs', 'queued')") == []
+
+
+def test_a_lookup_reads_only_its_tasks_also_in_a_pool_with_parts(db, client):
+    pool = client.pool("jobs", parts=2)
+    tasks = [pool.enqueue("send", b"", key=str(number)) for number in range(4)]
+    pool.enqueue_many("send", [b""] * 1000)
+    for task in tasks:
+        task.cancel()
+    rows_read = "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_xact_user_tables WHERE relid = 'ponos.rows'::regclass"
+    with db.transaction() as connection:
+        cancelled = db.rows("SELECT id FROM ponos.tasks_in('jobs', 'cancelled')", on=connection)
+        assert sorted(cancelled) == sorted((task.id,) for task in tasks)
+        assert len(db.rows("SELECT FROM ponos.tasks_in('jobs', 'queued', most => 3)", on=connection)) == 3
+        assert db.value("SELECT state FROM ponos.task('jobs', %s)", tasks[0].id, on=connection) == "cancelled"
+        assert db.value(rows_read, on=connection) < 100
+
+
+@pytest.mark.parametrize(
+    ("call", "advice"), [("task('jobs', 'order-7')", "whole id"), ("tasks_in('jobs', 'failed')", "dead")]
+)
+def test_a_wrong_lookup_says_what_it_needs(db, client, call, advice):
+    with pytest.raises(psycopg.errors.InvalidParameterValue, match=advice):
+        db.rows(f"SELECT * FROM ponos.{call}")
+
+
 def test_the_statements_of_the_guide_run(db, client):
     guide = (ROOT / "docs/postgres.md").read_text()
-    grant, counts, dead = "".join(re.findall(r"(?s)```sql\n(.*?)```", guide)).splitlines()
+    grant, counts, dead, one = "".join(re.findall(r"(?s)```sql\n(.*?)```", guide)).splitlines()
     role, login = db.add_role("web")
     client.pool("mails").enqueue("send", b"ann")
     db.rows(grant.replace("shop_web", role))
     assert db.rows(counts) == [("send", "queued", 1)]
-    assert db.rows(dead) == []
+    assert db.rows(dead) == db.rows(one) == []
     with db.connect(login) as connection:
         assert db.value("SELECT ponos.enqueue('mails', 'send', 'bob')", on=connection).startswith("t.")
+
+
+def test_a_diverged_workflow_has_its_own_state(db, client):
+    step = ["charge"]
+
+    def order(job):
+        job.step(step[0], lambda: b"")
+        step[0] = "charge card"
+        job.postpone(0.01)
+
+    pool = client.pool("jobs")
+    with pool.work({"order": order}, defaults={"order": {"workflow": True}}):
+        task = pool.enqueue("order", b"")
+        until(lambda: task.info().state == "diverged", "the stop")
+        assert db.rows("SELECT state, error FROM ponos.tasks") == [("diverged", task.info().error)]
+        for state, found in [("diverged", [(task.id,)]), ("waiting", []), ("running", [])]:
+            assert db.rows("SELECT id FROM ponos.tasks_in('jobs', %s)", state) == found

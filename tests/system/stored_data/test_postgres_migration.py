@@ -2,6 +2,7 @@
 
 import fixture
 import ponos.sync
+import psycopg
 import pytest
 import saved_postgres
 
@@ -47,3 +48,16 @@ def test_the_migration_of_format_2_takes_what_its_grant_to_has_left(caplog):
     assert server.sql("SELECT ponos.check_format(2)", url) == "3"
     rights = "SELECT privilege_type FROM pg_class, aclexplode(relacl) WHERE oid = 'ponos.commits'::regclass"
     assert server.sql(f"{rights} AND grantee = 'analyst'::regrole", url) == "SELECT"
+
+
+def test_a_transaction_that_has_read_a_view_puts_off_the_migration_of_format_2(caplog):
+    url = saved_postgres.empty_database()
+    saved_postgres.restore(fixture.RELEASES / "0.4.0.dump", url)
+    with psycopg.connect(url) as reader:
+        reader.execute("SELECT FROM ponos.counts")
+        # A migration that waits for the reader would hang.
+        with ponos.sync.open(url, timeout=3600) as client:
+            assert "older format 2" in client.check()[0].message
+    assert "an open transaction has read a view" in caplog.text
+    with ponos.sync.open(url, timeout=60) as client:
+        assert client.check()[0].severity == "ok"

@@ -3,22 +3,20 @@
 //! Each batch is written to the cache as soon as it has run. So the cache is ahead of the server by the commit that is under way, and by
 //! the draft of the next one. Answers leave only with their commit, and if one is not stored, all of this is dropped.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::collections::BTreeSet;
 
-use bytes::Bytes;
 use ponos_store::machine::requests::Request;
-use ponos_store::notice::Channel;
+use ponos_store::notice::{Channel, Notice};
 use ponos_store::rows::Table;
 use ponos_store::transaction::Moment;
 
-use crate::batch::{self, Batch, Rank};
+use crate::batch::{self, Batch};
 use crate::cache::Cache;
 use crate::changes::Load;
-use crate::crowd::Crowd;
 use crate::draft::Draft;
 use crate::offers::{Offers, Worker};
-use crate::queue::{Admits, Queue};
+use crate::pacing::{Urgency, urgency_of};
+use crate::queue::{Admits, Queue, Unread};
 use crate::readahead::{self, MAX_MISSES, Misses};
 use crate::server::{Commit, Flags, Inbox, Mark, Need, Part};
 use crate::turn::{Applied, Run};
@@ -50,8 +48,6 @@ pub(crate) struct Applier {
     cursor: Option<String>,
     misses: Misses,
     offers: Offers,
-    /// By scope.
-    crowds: BTreeMap<u64, Crowd>,
     /// The last worker that has claimed tasks, and the number of all claims since the last read-ahead.
     last_claimer: Option<Worker>,
     claims: usize,
@@ -69,16 +65,11 @@ impl Applier {
         !self.draft.is_empty() || !self.queue.batches.is_empty() || !self.requests.is_empty()
     }
 
-    /// Whether all its work is in the draft, and only a caller that waits for a result would notice a later commit.
-    pub(crate) fn can_hold_draft(&self) -> bool {
-        let Draft { is_urgent, wakes, requests, .. } = &self.draft;
+    /// The urgency of its work.
+    pub(crate) fn urgency(&self) -> Urgency {
         let has_run_all = self.queue.batches.is_empty() && self.requests.is_empty();
-        has_run_all
-            && !self.draft.is_empty()
-            && !is_urgent
-            && wakes.is_empty()
-            && requests.is_empty()
-            && !self.has_met_old_client
+        let may_wait = has_run_all && !self.draft.is_empty() && !self.has_met_old_client;
+        if may_wait { self.draft.urgency } else { Urgency::High }
     }
 
     /// Drops all that is not stored.
@@ -103,22 +94,26 @@ impl Applier {
         } else {
             self.cursor = inbox.cursor;
         }
-        let behind: Arc<[Bytes]> = inbox.behind.into();
+        if !inbox.behind.is_empty() {
+            self.draft.urgency = Urgency::High;
+        }
+        let unread = Unread { objects: inbox.behind.into(), numbers: inbox.unread };
+        self.queue.note_requests(&unread);
         let known: BTreeSet<_> =
             self.sent.batches.iter().chain(&self.draft.batches).copied().chain(self.queue.rows()).collect();
         for (row, submitted) in inbox.batches.iter().filter(|(row, _)| !known.contains(row)) {
             self.has_met_old_client |= submitted.flags.is_none();
             match batch::decode(submitted) {
-                Some(batch) => self.queue.push(batch, Some(*row), behind.clone()),
+                Some(batch) => self.queue.push(batch, Some(*row), &unread),
                 None => self.draft.batches.push(*row),
             }
         }
-        own().into_iter().for_each(|batch| self.queue.push(batch, None, behind.clone()));
+        own().into_iter().for_each(|batch| self.queue.push(batch, None, &unread));
     }
 
     /// Takes in batches of this client that follow no requests.
     pub(crate) fn add_own(&mut self, batches: Vec<Batch>) {
-        batches.into_iter().for_each(|batch| self.queue.push(batch, None, Arc::default()));
+        batches.into_iter().for_each(|batch| self.queue.push(batch, None, &Unread::default()));
     }
 
     /// The batches that the draft takes, if it is to end at this load.
@@ -154,16 +149,9 @@ impl Applier {
         };
         let header = queued.batch.header;
         let commands = queued.batch.commands.clone().unwrap_or_default();
-        self.draft.is_urgent |= applied.unhurried_commands < commands.len() || applied.offers.is_empty();
-        if let Some(scope) = queued.scope() {
-            let crowd = self.crowds.entry(scope).or_insert_with(|| Crowd::new(moment.now));
-            crowd.note_claims(applied.claimed_tasks, applied.starved_claims);
-            // A worker must not wait.
-            if header.fitness.rank < Rank::Worker {
-                crowd.note_batch(header.id.client, commands.len());
-                self.draft.intervals_ms.insert(header.id.client, crowd.interval_ms);
-            }
-        }
+        let wakes_worker = applied.notices.iter().any(Notice::wakes_worker);
+        let urgency = if wakes_worker { Urgency::High } else { urgency_of(&commands, &outcome) };
+        self.draft.urgency = self.draft.urgency.max(urgency);
         let load = self.merge(applied);
         commands.iter().for_each(|command| self.offers.hear(command, moment.now));
         let queued = self.queue.finish(place, load);
@@ -189,6 +177,8 @@ impl Applier {
                 return Load::default();
             }
         };
+        self.draft.has_silent_request |= self.requests.iter().any(|(_, request)| !request.is_direct());
+        self.draft.urgency = self.draft.urgency.max(Urgency::Normal);
         self.requests.clear();
         self.draft.requests.extend(taken);
         self.draft.cursor = self.cursor.take();
@@ -265,7 +255,6 @@ impl Applier {
         debug_assert!(self.sent.is_empty(), "one commit is under way at a time");
         self.take_offers(moment);
         self.queue.decay();
-        self.crowds.retain(|_, crowd| crowd.advance(moment.now));
         self.sent = std::mem::take(&mut self.draft);
         let mut commit = self.sent.commit(client, own_channels);
         if self.has_met_old_client {

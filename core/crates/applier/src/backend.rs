@@ -1,21 +1,26 @@
 //! The backend of one client: commands go to its driver, and queries straight to the server.
 
+mod catch_up;
+
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
 use ponos_base::rt::Tasks;
-use ponos_base::time;
 use ponos_base::time::settable::Busy;
+use ponos_base::time::{self, Instant};
 use ponos_model::error::{Error, ErrorKind, Result};
-use ponos_store::backend::{Backend, Found, Query, Reply, Subscriber};
+use ponos_store::backend::{Backend, CatchUp, Found, Query, Reply, Subscriber};
+use ponos_store::machine::requests;
 use ponos_store::machine::{Answer, Command};
+use ponos_store::rows::Snapshot;
 use ponos_store::transaction::Moment;
-use tokio::sync::oneshot;
+use tokio::sync::{Notify, oneshot};
 
+use self::catch_up::Preview;
 use crate::client::bell::Bell;
-use crate::client::lane::{Job, behind};
+use crate::client::job::{Caller, Job};
 use crate::clock::Clock;
 use crate::driver::Driver;
 use crate::reader::{Hints, Rows};
@@ -32,6 +37,8 @@ const PAUSE: Duration = Duration::from_millis(50);
 pub struct Remote {
     shared: Arc<Shared>,
     hints: Hints,
+    /// Until when it takes for granted that the server refuses its writes.
+    read_only_until: Mutex<Option<Instant>>,
     driver: Tasks,
 }
 
@@ -59,12 +66,19 @@ impl Remote {
             jobs: Mutex::default(),
             has_new_listener: AtomicBool::new(true),
             is_closed: AtomicBool::new(false),
+            inserter: Mutex::default(),
+            wake_inserter: Notify::new(),
+            is_inserter_done: AtomicBool::new(false),
+            head_at_insert: Mutex::default(),
+            run: AtomicU64::new(0),
+            awaits_results: AtomicBool::new(false),
         });
         let mut driver = Driver::new(shared.clone());
         driver.begin().await?;
         let tasks = Tasks::new().ok_or_else(|| Error::invalid("a client needs a runtime of tokio"))?;
         tasks.spawn(driver.run());
-        Ok(Self { shared, hints: Hints::default(), driver: tasks })
+        tasks.spawn(shared.clone().run_inserter());
+        Ok(Self { shared, hints: Hints::default(), read_only_until: Mutex::default(), driver: tasks })
     }
 
     /// Keeps a test from moving the clock past the deadline of a call.
@@ -109,41 +123,34 @@ impl Remote {
     async fn query(&self, query: Query) -> Result<Found> {
         let mut needs = self.hints.guess(&query, Moment { now: self.now(), run: 0 });
         let mut has_caught_up = false;
+        let mut preview: Option<Preview> = None;
         for _ in 0..ROUNDS {
             let fetched = self.fetch(&needs, Purpose::Query).await?;
-            // Without any worker, a dashboard or an exporter would not see the tasks of users' transactions.
+            // Without any worker, a dashboard or an exporter would not see the tasks that are still requests.
             if let Some((_, last)) = fetched.requests.filter(|_| !has_caught_up) {
                 has_caught_up = true;
-                drop(self.apply_requests(last, self.shared.timeout / 4).await);
+                if self.apply_requests(None, last, self.shared.timeout / 4).await.is_err() {
+                    preview = self.preview().await;
+                }
                 continue;
             }
             let moment = Moment { now: fetched.now, run: fetched.run };
-            match self.hints.run(&query, moment, &Rows::new(&needs, fetched.parts)) {
+            // After another commit, they may be in the rows.
+            preview.take_if(|preview| preview.head.mark != fetched.head);
+            let previewed = |snapshot: &dyn Snapshot, moment| match &preview {
+                Some(Preview { head, requests }) => {
+                    // Each read has to give the tasks the same stamps.
+                    let then = Moment { now: head.at, ..moment };
+                    requests::preview(snapshot, then, requests, |snapshot| query(snapshot, moment))
+                }
+                None => query(snapshot, moment),
+            };
+            match self.hints.run(&previewed, moment, &Rows::new(&needs, fetched.parts)) {
                 Ok(found) => return found,
                 Err(more) => needs = more,
             }
         }
         Err(Error::unavailable("the rows of a read have changed too often: try again"))
-    }
-
-    /// Waits until the requests up to this one are applied. A client with the right to write applies them itself.
-    async fn apply_requests(&self, last: u64, patience: Duration) -> Result<()> {
-        let deadline = time::awake() + patience;
-        loop {
-            let applied = self.apply(Command::Ping).await;
-            let waiting = self.fetch(&[], Purpose::CatchUp).await?.requests;
-            if waiting.is_none_or(|(first, _)| first > last) {
-                return Ok(());
-            }
-            if applied.is_err() && self.fetch(&[], Purpose::Query).await?.requests.is_some() {
-                return Err(Error::unavailable(
-                    "tasks or events of transactions wait, and this client may not apply them: start a worker, or use its role",
-                ));
-            }
-            if time::awake() >= deadline {
-                return Err(behind());
-            }
-        }
     }
 }
 
@@ -158,11 +165,7 @@ impl Backend for Remote {
 
     fn apply(&self, command: Command) -> Reply<'_, Answer> {
         let (caller, answer) = oneshot::channel();
-        let mut jobs = self.shared.jobs.lock();
-        if !self.shared.is_closed.load(Ordering::SeqCst) {
-            jobs.push(Job { command, caller, since: time::awake() });
-            self.shared.bell.wake.notify_one();
-        }
+        self.shared.take(Job { command, caller: Caller::new(caller), since: time::awake() });
         Box::pin(self.explaining(async { answer.await.map_err(|_| closed())? }, true))
     }
 
@@ -196,20 +199,16 @@ impl Backend for Remote {
         true
     }
 
-    fn catch_up(&self) -> Reply<'_, ()> {
-        Box::pin(async {
-            let _busy = self.hold_test_clock();
-            let Some((_, last)) = self.fetch(&[], Purpose::CatchUp).await?.requests else { return Ok(()) };
-            self.apply_requests(last, self.shared.timeout * 3 / 4).await
-        })
+    fn catch_up<'a>(&'a self, need: CatchUp<'a>) -> Reply<'a, ()> {
+        Box::pin(self.explaining(self.await_requests(need), false))
     }
 
     fn close(&self) -> Reply<'_, ()> {
-        // Under the lock, so that the driver finds every job that was taken.
-        let jobs = self.shared.jobs.lock();
+        // Under the lock, so that every job that was taken is found.
+        let inserter = self.shared.inserter.lock();
         self.shared.is_closed.store(true, Ordering::SeqCst);
-        drop(jobs);
-        self.shared.bell.wake.notify_one();
+        drop(inserter);
+        self.shared.wake_inserter.notify_one();
         Box::pin(async {
             self.driver.ended().await;
             Ok(())

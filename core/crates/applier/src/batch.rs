@@ -4,12 +4,13 @@
 //! the sender of a command that it does not know.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
 use ponos_model::error::{Error, ErrorKind, Result};
+use ponos_pool_model::pool::command::{Command as PoolCommand, Reply, Sync, Synced};
 use ponos_store::machine::sessions::{BatchId, Rejection};
 use ponos_store::machine::{Answer, Command};
+use ponos_store::object::Object;
 use serde::{Deserialize, Serialize};
 
 use crate::server::{Flags, Submitted};
@@ -65,6 +66,19 @@ impl Batch {
     }
 }
 
+/// The pool and the sync in a command of a worker.
+pub(crate) fn sync_of(command: &Command) -> Option<(&Object, &Sync)> {
+    let Command::Pool(pool, command) = command else { return None };
+    let PoolCommand::Sync(sync) = &**command else { return None };
+    Some((pool, sync))
+}
+
+/// Whether a command must not overtake the requests to one of the objects with these keys.
+pub(crate) fn follows_any(command: &Command, objects: &[Bytes]) -> bool {
+    let is_named = |object: &Object| objects.iter().any(|key| key == object.key());
+    !objects.is_empty() && command.follows_requests_to().iter().any(is_named)
+}
+
 /// Why a command was not applied.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Failure {
@@ -85,6 +99,17 @@ pub(crate) enum Outcome {
 
 /// The message of a commit to a client.
 pub(crate) type Outcomes = Vec<(BatchId, Outcome)>;
+
+impl Outcome {
+    /// The replies to its syncs.
+    pub(crate) fn sync_replies(&self) -> impl Iterator<Item = &Synced> {
+        let answers = if let Self::Applied(answers) = self { &answers[..] } else { &[] };
+        answers.iter().filter_map(|answer| match answer {
+            Ok(Answer::Pool(Reply::Synced(synced))) => Some(synced),
+            _ => None,
+        })
+    }
+}
 
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
@@ -123,9 +148,8 @@ fn decode_commands(mut bytes: &[u8]) -> Option<Vec<Command>> {
     Some(commands)
 }
 
-/// Returns the outcomes of a message, and the [interval](crate::crowd) behind them, which release 0.3.0 neither writes nor reads.
-/// A message that cannot be read counts as lost: its batches are sent again, and rejected as repeats.
-pub(crate) fn decode_outcomes(message: &[u8]) -> (Outcomes, Duration) {
-    let (outcomes, rest) = postcard::take_from_bytes(message).unwrap_or_default();
-    (outcomes, Duration::from_millis(postcard::from_bytes(rest).unwrap_or(0)))
+/// A message that cannot be read counts as lost: its batches are sent again, and rejected as repeats. Release 0.4.0 writes more bytes
+/// behind the outcomes.
+pub(crate) fn decode_outcomes(message: &[u8]) -> Outcomes {
+    postcard::take_from_bytes(message).map(|(outcomes, _)| outcomes).unwrap_or_default()
 }

@@ -10,6 +10,7 @@ use crate::announcement::{Announcement, Hint};
 use crate::batch::{self, Header, Outcomes};
 use crate::changes::{Changes, Load};
 use crate::offers::Worker;
+use crate::pacing::Urgency;
 use crate::server::Commit;
 
 #[derive(Default)]
@@ -17,15 +18,15 @@ pub(crate) struct Draft {
     pub(crate) changes: Changes,
     /// That of its batches. Its requests are bounded by their page.
     pub(crate) load: Load,
-    /// Whether it has a command that is not [unhurried](crate::turn::Applied::unhurried_commands).
-    pub(crate) is_urgent: bool,
+    /// That of its most urgent work.
+    pub(crate) urgency: Urgency,
     pub(crate) notices: Vec<Notice>,
     /// The workers to wake, each with the one on standby for it.
     pub(crate) wakes: BTreeMap<Worker, Option<Notice>>,
     /// By client.
     pub(crate) outcomes: BTreeMap<u64, Outcomes>,
-    /// The [intervals](crate::crowd) of those that are producers.
-    pub(crate) intervals_ms: BTreeMap<u64, u64>,
+    /// Whether it has a request of a user's transaction. More may follow, and those ring no bell.
+    pub(crate) has_silent_request: bool,
     /// The clients that need a notification of their outcomes.
     pub(crate) notified: BTreeSet<Channel>,
     pub(crate) headers: Vec<Header>,
@@ -73,8 +74,7 @@ impl Draft {
         }
         // If the answer to the commit is lost, so are its own outcomes. The callers then repeat their commands, as on any engine.
         for (other, outcomes) in self.outcomes.iter().filter(|(other, _)| **other != client) {
-            let interval_ms = self.intervals_ms.get(other).unwrap_or(&0);
-            messages.insert(Channel(*other), batch::append(Vec::new(), &(outcomes, interval_ms)));
+            messages.insert(Channel(*other), batch::append(Vec::new(), outcomes));
         }
         let mut commit = Commit {
             messages: messages.into_iter().map(|(channel, message)| (channel, message.into())).collect(),

@@ -8,7 +8,9 @@ use ponos_base::time::settable::Poller;
 use ponos_base::time::{self, Instant};
 use ponos_model::backoff::doubled;
 use ponos_model::error::{Error, ErrorKind, Result};
-use ponos_store::notice::{self, Channel};
+use ponos_pool_model::pool::command::{Claimed, Synced};
+use ponos_pool_model::pool::records::Task;
+use ponos_store::notice::{self, Channel, Notice};
 
 use crate::applier::Applier;
 use crate::batch::{self, Fitness, Outcome, Outcomes, Rank};
@@ -17,6 +19,7 @@ use crate::client::lane::Lane;
 use crate::client::outbox::Outbox;
 use crate::client::pace::{Pace, Step};
 use crate::client::speed::Speed;
+use crate::pacing::only_reports_successes;
 use crate::server::{Continuity, Flags, Head, Interest, KEPT, Mark, NOBODY, Poll, PollMode, Polled, VACANT};
 use crate::shared::Shared;
 
@@ -33,6 +36,9 @@ const URGENT_HEARTBEAT_PERIOD: Duration = Duration::from_millis(100);
 
 /// A heartbeat that has waited this long for the driver shows a congested line. Calls then leave the line to it, for as long at most.
 const CONGESTION_TIME: Duration = Duration::from_millis(300);
+
+/// For this long after a sign that the end of a task starts another one, ends wake the applier.
+const HURRIED_FOR: Duration = Duration::from_millis(100);
 
 /// A poll that is under way.
 struct Asked {
@@ -71,9 +77,10 @@ pub(crate) struct Driver {
     /// Since when it listens.
     listening: Option<Instant>,
     last_call: Instant,
+    last_wait_for_results: Instant,
     congested_until: Instant,
-    /// The end of the [interval](crate::crowd) after its last batch.
-    gathers_until: Instant,
+    /// Until when the ends of its tasks wake the applier.
+    hurried_until: Instant,
     last_heartbeat: Option<Instant>,
     last_refusal: Option<Instant>,
     /// The wall clock at its last poll. The other one stands still while the machine sleeps.
@@ -104,8 +111,9 @@ impl Driver {
             interest: Interest::Nothing,
             has_no_waiters: false,
             last_call: now,
+            last_wait_for_results: now,
             congested_until: now,
-            gathers_until: now,
+            hurried_until: now,
             channels: Vec::new(),
             pruned: now,
             listening: None,
@@ -127,7 +135,7 @@ impl Driver {
     /// Works until the client is closed.
     pub(crate) async fn run(mut self) {
         loop {
-            let is_closing = self.shared.is_closed.load(Ordering::SeqCst);
+            let is_closing = self.shared.is_inserter_done.load(Ordering::SeqCst);
             let step = self.next_step();
             if is_closing && (self.outbox.is_empty() || self.failures > 1) {
                 return self.resign().await;
@@ -142,6 +150,7 @@ impl Driver {
 
     fn next_step(&mut self) -> Step {
         let now = time::awake();
+        self.follow_inserts();
         self.take_jobs(now);
         self.subscribe(now);
         self.outbox.lanes().for_each(|lane| lane.expire(now));
@@ -159,11 +168,16 @@ impl Driver {
         self.pace.inbox = self.has_turn.then(|| self.applier.has_work() && self.pace.held_until.is_none());
         let backlog = self.outbox.backlog();
         self.pace.must_apply &= backlog.is_some();
-        match self.pace.next(now, self.shared.bell.rings(), backlog) {
-            Step::Wait(until) if self.is_gathering(now) => {
-                Step::Wait(until.into_iter().chain([self.gathers_until]).min())
-            }
-            step => step,
+        self.pace.next(now, self.shared.bell.rings(), backlog)
+    }
+
+    /// A client that only inserts does not poll. It has to know a recent commit all the same, to notice when the server loses it.
+    fn follow_inserts(&mut self) {
+        let head = self.shared.head_at_insert.lock().take();
+        let needs_no_messages = self.listening.is_none() && self.outbox.is_empty() && !self.has_turn;
+        if let Some(head) = head.filter(|head| needs_no_messages && head.number > self.pace.reached) {
+            self.reached = Some(head);
+            self.pace.reached = head.number;
         }
     }
 
@@ -185,7 +199,7 @@ impl Driver {
         let clock = self.shared.clock.now();
         self.outbox.heartbeats.seal(now, clock, self.polls + 1);
         let waits_for_heartbeat = now < self.congested_until && !self.outbox.heartbeats.is_empty();
-        if !waits_for_heartbeat && !self.is_gathering(now) {
+        if !waits_for_heartbeat {
             self.outbox.calls.seal(now, clock, self.polls + 1);
         }
         if self.has_turn {
@@ -225,7 +239,15 @@ impl Driver {
             Some(_) => Interest::Notices,
         };
         self.pace.must_poll |= interest > self.interest;
+        // A client that has once waited for a result must not keep all commits urgent.
+        if interest == Interest::Results {
+            self.last_wait_for_results = now;
+        } else if self.interest == Interest::Results && now >= self.last_wait_for_results + LINGER {
+            self.interest = Interest::Notices;
+            self.pace.must_poll = true;
+        }
         self.interest = self.interest.max(interest);
+        self.shared.awaits_results.store(self.interest == Interest::Results, Ordering::Relaxed);
         let mut channels = subscriber.channels();
         channels.push(Channel(self.pace.client));
         let has_grown = channels.iter().any(|channel| self.channels.binary_search(channel).is_err());
@@ -254,7 +276,7 @@ impl Driver {
         }
         match step {
             Step::Poll(patience) => self.poll(patience, PollMode::Short).await,
-            Step::LongPoll(patience) => self.poll(patience, PollMode::Long).await,
+            Step::LongPoll(patience, mode) => self.poll(patience, mode).await,
             Step::Submit => self.submit().await,
             Step::Resubmit => {
                 self.outbox.lanes().for_each(Lane::repeat);
@@ -313,13 +335,17 @@ impl Driver {
         let has_calls = self.outbox.calls.backlog().is_some_and(|backlog| backlog.has_unsubmitted);
         let waits = has_calls && self.pace.can_wait;
         let wakes = has_calls || now < self.last_call + URGENT_HEARTBEAT_PERIOD || self.poller.is_some();
+        let is_unhurried =
+            now >= self.hurried_until && self.outbox.calls.are_all_unsubmitted(only_reports_successes);
         let flags = Flags::default()
+            .with(Flags::UNHURRIED, has_calls && is_unhurried && self.poller.is_none())
             .with(Flags::POLLED, waits || !is_notified)
             .with(Flags::TAKES_PUSHES, is_notified);
         let fitness = self.fitness();
         let batches = self.outbox.lanes().flat_map(|lane| lane.submit(fitness, flags)).collect();
         let since = self.outbox.backlog().map_or(now, |backlog| backlog.since);
-        let asked = waits.then(|| self.ask(self.reached, self.pace.patience(since, now), PollMode::Long));
+        let asked = waits
+            .then(|| self.ask(self.reached, self.pace.patience(since, now), self.pace.long_poll(since, now)));
         // The poll for the answer shares the round trip.
         let polling = async { Some(self.shared.server.poll(&asked.as_ref()?.poll).await) };
         let (submitted, polled) = tokio::join!(biased; self.shared.server.submit(batches, wakes), polling);
@@ -390,6 +416,7 @@ impl Driver {
         self.head = polled.head;
         self.has_no_waiters = polled.has_no_waiters;
         self.run = polled.run;
+        self.shared.run.store(polled.run, Ordering::Relaxed);
         self.polled_at = time::wall_ms();
         let has_work = self.outbox.backlog().is_some() || self.pace.neglected.is_some();
         let keeps_turn = polled.head.applier == self.pace.client || has_work;
@@ -402,6 +429,7 @@ impl Driver {
     fn update_pace(&mut self, poll: &Poll, polled: &Polled, now: Instant) {
         let pace = &mut self.pace;
         pace.polled = now;
+        pace.head_age = polled.head.age;
         pace.reached = polled.reached.number;
         pace.must_poll = polled.reached != polled.head.mark || poll.interest < self.interest;
         pace.can_wait = polled.can_wait;
@@ -427,10 +455,12 @@ impl Driver {
         for (channel, message) in messages {
             self.pace.active = now;
             if channel.0 == self.pace.client {
-                let (answered, interval) = batch::decode_outcomes(&message);
-                outcomes.extend(answered);
-                self.follow_interval(interval, now);
+                outcomes.extend(batch::decode_outcomes(&message));
             } else if let Some(notices) = notice::decode(message) {
+                notices
+                    .iter()
+                    .filter_map(Notice::pushed_reply)
+                    .for_each(|synced| self.note_claims(synced, true));
                 self.shared.subscriber.notify(&notices);
             } else {
                 is_whole = false;
@@ -440,22 +470,22 @@ impl Driver {
         is_whole
     }
 
-    /// A lone caller has nothing to gather.
-    fn follow_interval(&mut self, interval: Duration, now: Instant) {
-        self.take_jobs(now);
-        if !interval.is_zero() && self.outbox.calls.commands() > 1 {
-            self.gathers_until = self.pace.submitted + time::jitter(interval.min(self.shared.timeout / 3));
+    /// Notes whether the ends of these tasks may start others. A worker that gets tasks in the reply to its own sync has a backlog,
+    /// a limit or a line of one key.
+    fn note_claims(&mut self, synced: &Synced, is_pushed: bool) {
+        let has_followers = |claimed: &Claimed| {
+            Task::decode(claimed.id.clone(), claimed.head.clone()).is_none_or(|task| task.head.has_followers)
+        };
+        if synced.more || synced.claimed.iter().any(|claimed| !is_pushed || has_followers(claimed)) {
+            self.hurried_until = time::awake() + HURRIED_FOR;
         }
-    }
-
-    fn is_gathering(&self, now: Instant) -> bool {
-        now < self.gathers_until && !self.has_turn && self.outbox.calls.can_gather()
     }
 
     fn settle(&mut self, outcomes: Outcomes) {
         for (id, outcome) in outcomes {
             self.pace.races_lost = 0;
             self.pace.must_apply |= outcome == Outcome::Unknown;
+            outcome.sync_replies().for_each(|synced| self.note_claims(synced, false));
             self.outbox.settle(id, outcome);
         }
     }

@@ -2,6 +2,7 @@
 //!
 //! Clients submit their commands in batches. The **applier** reads these, runs the machine on its cache, and stores the writes, the
 //! answers and the notices as one commit. A client whose batch waits while nobody commits becomes the applier itself.
+//! A plain task needs no answer, so its client stores it as a request, and waits for nobody.
 //!
 //! Guarantees: the [rules of a backend](ponos_store::backend). The commands of a client are applied in order and at most once, and no
 //! process can hold up the others for longer than their patience.
@@ -15,12 +16,12 @@ mod cache;
 mod changes;
 mod client;
 mod clock;
-mod crowd;
 mod draft;
 mod driver;
 #[cfg(any(test, feature = "testkit"))]
 pub mod model;
 mod offers;
+mod pacing;
 mod queue;
 mod readahead;
 mod reader;

@@ -5,13 +5,17 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use ponos_base::time;
+use ponos_model::error::Result;
+use ponos_store::machine::direct;
 use ponos_store::machine::requests::Request;
 use ponos_store::notice::Channel;
-use ponos_store::rows::{Key, Table};
+use ponos_store::rows::{Key, Range, Snapshot, Table, Visitor};
+use ponos_store::transaction::{Moment, Transaction};
 
 use crate::server::{
-    Commit, Continuity, Fetched, Flags, Head, Inbox, KEPT, MAX_BUSY_TIME, NOBODY, Need, Part, Poll, Polled,
-    Purpose, Submitted, VACANT, Wanted,
+    COMMIT_INTERVAL, Commit, Continuity, Fetched, Flags, Head, Inbox, Insert, Inserted, KEPT,
+    MAX_AWAITED_REQUESTS, MAX_BUSY_TIME, NOBODY, Need, Part, Poll, Polled, Purpose, Requests, Submitted,
+    VACANT, Wanted,
 };
 
 /// The most batches and requests of one poll. They are few, so that tests fill a page.
@@ -34,6 +38,10 @@ pub struct Model {
     commits: VecDeque<Stored>,
     batches: BTreeMap<u64, Submitted>,
     requests: BTreeMap<u64, Request>,
+    /// The times of the direct ones.
+    inserted_at: BTreeMap<u64, u64>,
+    /// Whether the insert with a receipt is stored.
+    receipts: BTreeMap<u64, bool>,
     /// The last commit of each era, but for the head.
     eras: BTreeMap<u64, u64>,
     last_number: u64,
@@ -51,12 +59,24 @@ impl Default for Model {
             commits: [Stored::default()].into(),
             batches: BTreeMap::new(),
             requests: BTreeMap::new(),
+            inserted_at: BTreeMap::new(),
+            receipts: BTreeMap::new(),
             eras: BTreeMap::new(),
             last_number: 0,
             run: 2,
             commits_in_progress: 0,
             refused: Vec::new(),
         }
+    }
+}
+
+impl Snapshot for Model {
+    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Bytes>> {
+        Ok(self.rows.get(&(table, key.into())).cloned())
+    }
+
+    fn scan(&self, _: Table, _: Range<'_>, _: Visitor<'_>) -> Result<()> {
+        unreachable!("an insert reads only by keys")
     }
 }
 
@@ -71,6 +91,68 @@ impl Model {
     pub fn request(&mut self, request: Request) {
         self.last_number += 1;
         self.requests.insert(self.last_number, request);
+    }
+
+    /// See [`Server::insert`](crate::server::Server::insert). It also returns whether the applier has to be woken.
+    pub fn insert(&mut self, now: u64, insert: &Insert) -> (Inserted, bool) {
+        let head = self.head(now);
+        let is_busy = self.commits_in_progress > 0 && head.age < MAX_BUSY_TIME;
+        let is_vacant = head.applier == NOBODY || (head.age >= VACANT && !is_busy);
+        let is_late = now > insert.deadline || self.receipts.contains_key(&insert.receipt);
+        if is_vacant || is_late || insert.run != self.run || self.requests.len() as u64 > MAX_AWAITED_REQUESTS
+        {
+            return (Inserted::Declined, false);
+        }
+        let is_bounding = |limit| {
+            let moment = Moment { now, run: self.run };
+            !Transaction::query(self, moment, |tx| Ok(direct::lets_all_wait(tx, limit))).unwrap_or(false)
+        };
+        if let Some(index) = insert.limits.iter().position(is_bounding) {
+            return (Inserted::Limited(index), false);
+        }
+        let is_own =
+            |oldest: &Request| insert.requests.iter().any(|new| new.object_key() == oldest.object_key());
+        let oldest =
+            self.requests.first_key_value().filter(|(_, oldest)| oldest.is_direct() || is_own(oldest));
+        let lag_ms = oldest
+            .and_then(|(number, _)| self.inserted_at.get(number))
+            .map_or(0, |at| now.saturating_sub(*at));
+        let wakes = self.requests.is_empty() && head.age >= COMMIT_INTERVAL;
+        self.receipts.insert(insert.receipt, true);
+        for request in &insert.requests {
+            self.request(request.clone());
+            self.inserted_at.insert(self.last_number, now);
+        }
+        (
+            Inserted::Stored {
+                now,
+                head: head.mark,
+                lag: Duration::from_millis(lag_ms),
+                waiting: self.requests.len() as u64,
+            },
+            wakes,
+        )
+    }
+
+    /// See [`Server::settle`](crate::server::Server::settle).
+    pub fn settle(&mut self, receipt: u64) -> bool {
+        *self.receipts.entry(receipt).or_insert(false)
+    }
+
+    /// See [`Server::waiting_requests`](crate::server::Server::waiting_requests).
+    #[must_use]
+    pub fn span_of(&self, which: &Requests) -> Option<(u64, u64)> {
+        let is_meant = |it: &Request| it.object_key() == which.pool && (it.is_direct() || !which.only_direct);
+        let mut numbers =
+            self.requests.range(which.lowest..).filter(|(_, it)| is_meant(it)).map(|(number, _)| *number);
+        let first = numbers.next()?;
+        Some((first, numbers.next_back().unwrap_or(first)))
+    }
+
+    /// The number of requests that wait.
+    #[must_use]
+    pub fn waiting_requests(&self) -> usize {
+        self.requests.len()
     }
 
     /// See [`Server::submit`](crate::server::Server::submit).
@@ -148,6 +230,7 @@ impl Model {
                 inbox.requests.push((*number, request.clone()));
             } else if *count == PAGE + 1 {
                 inbox.behind.push(request.object_key());
+                inbox.unread = inbox.unread.or_else(|| Some((*number, *self.requests.keys().next_back()?)));
             }
         }
         inbox
@@ -168,6 +251,7 @@ impl Model {
         }
         commit.batches.iter().for_each(|number| drop(self.batches.remove(number)));
         for (number, reason) in &commit.requests {
+            self.inserted_at.remove(number);
             self.refused.extend(self.requests.remove(number).zip(reason.clone()));
         }
         self.commits

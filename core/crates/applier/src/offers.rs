@@ -7,12 +7,12 @@
 use std::collections::BTreeMap;
 
 use ponos_pool_model::pool::WorkerId;
-use ponos_pool_model::pool::command::{
-    Claimed, Command as PoolCommand, MAX_UNCONFIRMED_PUSHES, Sync, Synced,
-};
+use ponos_pool_model::pool::command::{Claimed, MAX_UNCONFIRMED_PUSHES, Sync, Synced};
 use ponos_pool_model::pool::records::Task;
 use ponos_store::machine::Command;
 use ponos_store::object::Object;
+
+use crate::batch;
 
 /// A worker that is silent for longer has missed a heartbeat. It may be frozen, so it gets no tasks unasked.
 const MAX_SILENCE_MS: u64 = 1_250;
@@ -103,11 +103,10 @@ impl Offers {
     pub(crate) fn hear(&mut self, command: &Command, now: u64) {
         let (worker, pool, lives) = match command {
             Command::RenewWorker(pool, worker, beat) => (*worker, pool, *beat != Command::LAST_BEAT),
-            Command::Pool(pool, command) => match &**command {
-                PoolCommand::Sync(sync) => (sync.worker, pool, true),
-                _ => return,
-            },
-            _ => return,
+            _ => {
+                let Some((pool, sync)) = batch::sync_of(command) else { return };
+                (sync.worker, pool, true)
+            }
         };
         if let Some((_, heard)) = self.0.get_mut(&(worker, pool.clone())) {
             *heard = if lives { now } else { 0 };

@@ -7,8 +7,9 @@ use bytes::Bytes;
 use ponos_model::hash::{self, FixedMap};
 use ponos_store::machine::Command;
 
-use crate::batch::Batch;
+use crate::batch::{self, Batch};
 use crate::changes::Load;
+use crate::server::MAX_AWAITED_REQUESTS;
 
 /// Under overload, the workers of a scope get this many times the share of its producers: a task costs that much more to run than to add.
 const WORKERS_SHARE: usize = 4;
@@ -31,24 +32,26 @@ struct Flow {
     is_from_workers: bool,
 }
 
+/// The requests that a page of the inbox has left out: see [`Inbox`](crate::server::Inbox).
+#[derive(Default)]
+pub(crate) struct Unread {
+    pub(crate) objects: Arc<[Bytes]>,
+    pub(crate) numbers: Option<(u64, u64)>,
+}
+
 pub(crate) struct Queued {
     pub(crate) batch: Batch,
     /// Its number in the inbox, unless it has come straight from this client.
     pub(crate) row: Option<u64>,
     /// See [`Inbox::behind`](crate::server::Inbox::behind), as of the poll that has brought it.
     pub(crate) behind: Arc<[Bytes]>,
+    /// It waits until the requests up to this one are read.
+    awaited_request: Option<u64>,
     /// Whether it waits for a fetch, and whether it ever has.
     pub(crate) is_stalled: bool,
     pub(crate) has_missed: bool,
     /// Absent for heartbeats.
     flow: Option<Flow>,
-}
-
-impl Queued {
-    /// The hash of its first scope, unless it has only heartbeats.
-    pub(crate) fn scope(&self) -> Option<u64> {
-        self.flow.map(|flow| flow.scope)
-    }
 }
 
 #[derive(Default)]
@@ -59,13 +62,37 @@ pub(crate) struct Queue {
 }
 
 impl Queue {
-    pub(crate) fn push(&mut self, batch: Batch, row: Option<u64>, behind: Arc<[Bytes]>) {
+    pub(crate) fn push(&mut self, batch: Batch, row: Option<u64>, unread: &Unread) {
         let commands = batch.commands.as_deref().unwrap_or_default();
         let flow = commands.iter().find(|command| !command.is_heartbeat()).map(|command| Flow {
             scope: hash::stable(command.scope().unwrap_or_default().as_bytes()),
             is_from_workers: matches!(command, Command::Pool(_, command) if command.is_routine()),
         });
-        self.batches.push(Queued { batch, row, behind, is_stalled: false, has_missed: false, flow });
+        // If it were always turned back, producers that keep the inbox full would starve it.
+        let awaited_request = unread
+            .numbers
+            .filter(|(first, last)| last.saturating_sub(*first) <= MAX_AWAITED_REQUESTS)
+            .filter(|_| commands.iter().any(|command| batch::follows_any(command, &unread.objects)))
+            .map(|(_, last)| last);
+        let behind = if awaited_request.is_some() { Arc::default() } else { unread.objects.clone() };
+        self.batches.push(Queued {
+            batch,
+            row,
+            behind,
+            awaited_request,
+            is_stalled: false,
+            has_missed: false,
+            flow,
+        });
+    }
+
+    /// Lets the batches go on whose requests are all read.
+    pub(crate) fn note_requests(&mut self, unread: &Unread) {
+        for queued in &mut self.batches {
+            queued
+                .awaited_request
+                .take_if(|awaited| unread.numbers.is_none_or(|(first, _)| first > *awaited));
+        }
     }
 
     pub(crate) fn rows(&self) -> impl Iterator<Item = u64> {
@@ -77,7 +104,8 @@ impl Queue {
         let mut sessions = BTreeSet::new();
         let firsts = self.batches.iter().enumerate().filter(|(_, queued)| {
             let id = queued.batch.header.id;
-            sessions.insert((id.client, id.deadline))
+            let is_first = sessions.insert((id.client, id.deadline));
+            is_first && queued.awaited_request.is_none()
         });
         let (place, best) = firsts
             .min_by_key(|(_, queued)| (queued.flow.map(|flow| self.usage.get(&flow)), queued.is_stalled))?;

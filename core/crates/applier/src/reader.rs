@@ -56,7 +56,12 @@ impl Hints {
     }
 
     /// Runs a query, or returns all that has to be fetched for its next run.
-    pub(crate) fn run(&self, query: &Query, moment: Moment, rows: &Rows) -> Result<Result<Found>, Vec<Need>> {
+    pub(crate) fn run(
+        &self,
+        query: &dyn Fn(&dyn Snapshot, Moment) -> Result<Found>,
+        moment: Moment,
+        rows: &Rows,
+    ) -> Result<Result<Found>, Vec<Need>> {
         let recorder = Recorder::new(Some(rows), self);
         let found = query(&recorder, moment);
         if recorder.has_missed.get() {

@@ -7,6 +7,7 @@ use ponos_base::time;
 use ponos_model::error::Error;
 use ponos_model::hash;
 use ponos_store::backend::Reply;
+use ponos_store::machine::direct::LimitId;
 use ponos_store::machine::requests::Request;
 use ponos_store::notice::Channel;
 use ponos_store::rows::{Key, Table};
@@ -22,8 +23,11 @@ pub const KEPT: Duration = Duration::from_secs(10);
 /// For how long after the last commit a server that works for the applier keeps others from stepping in.
 pub const MAX_BUSY_TIME: Duration = Duration::from_secs(3);
 
-/// About the longest time that a [long poll](PollMode::Long) waits.
-pub const LONG_POLL_TIME: Duration = Duration::from_millis(50);
+/// An applier polls by itself when this time has passed since its commit began. Until then, a new request need not wake it.
+pub const COMMIT_INTERVAL: Duration = Duration::from_millis(4);
+
+/// A call waits behind so many requests at most. No direct request is stored behind more, because the next read has to wait for it.
+pub const MAX_AWAITED_REQUESTS: u64 = 4_096;
 
 /// The applier of a commit after which the turn is vacant.
 pub const NOBODY: u64 = 0;
@@ -32,6 +36,19 @@ pub const NOBODY: u64 = 0;
 pub trait Server: Send + Sync {
     /// Adds batches to the inbox in their order. It need not flush them. If it `wakes`, it rings the [bell](crate::Bell) of an idle applier.
     fn submit(&self, batches: Vec<Submitted>, wakes: bool) -> Reply<'_, ()>;
+
+    /// Whether it has [`Server::insert`], and the two calls behind it.
+    fn takes_direct_requests(&self) -> bool;
+
+    /// Stores and flushes requests in their order, all or none. It rings the bell of an applier that would not find them soon.
+    /// After an error they may be stored.
+    fn insert<'a>(&'a self, insert: &'a Insert) -> Reply<'a, Inserted>;
+
+    /// Whether an insert whose answer was lost is stored. If not, it never will be. The answer holds until the deadline of the insert.
+    fn settle<'a>(&'a self, insert: &'a Insert) -> Reply<'a, bool>;
+
+    /// The numbers of the first and the last of some requests that wait.
+    fn waiting_requests<'a>(&'a self, which: &'a Requests) -> Reply<'a, Option<(u64, u64)>>;
 
     /// Reads what has happened since a commit, at one moment.
     fn poll<'a>(&'a self, poll: &'a Poll) -> Reply<'a, Polled>;
@@ -67,6 +84,52 @@ pub trait Server: Send + Sync {
     }
 }
 
+/// See [`Server::insert`].
+#[derive(Clone, Debug, Default)]
+pub struct Insert {
+    /// The [run](Polled::run) that the client knows.
+    pub run: u64,
+    /// They are refused after this time, because their callers may have tried again by then.
+    pub deadline: u64,
+    /// A random number by which the server remembers it.
+    pub receipt: u64,
+    /// Each has to [let all tasks wait](ponos_store::machine::direct::lets_all_wait).
+    pub limits: Vec<LimitId>,
+    /// The requests.
+    pub requests: Vec<Request>,
+}
+
+/// The answer to an [`Insert`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Inserted {
+    /// The requests are stored.
+    Stored {
+        /// See [`Polled::now`].
+        now: u64,
+        /// The newest commit.
+        head: Mark,
+        /// The age of the oldest request that waits for the applier. A transaction of a user counts only for its own pool.
+        lag: Duration,
+        /// About how many requests wait.
+        waiting: u64,
+    },
+    /// The limit at this index may refuse them, or its pool does not exist.
+    Limited(usize),
+    /// They need a batch for another reason: the turn is vacant, the server has another run, the deadline is over, or too many requests wait.
+    Declined,
+}
+
+/// See [`Server::waiting_requests`].
+#[derive(Clone, Debug)]
+pub struct Requests {
+    /// The key of their pool.
+    pub pool: Bytes,
+    /// None has a lower number.
+    pub lowest: u64,
+    /// Whether those of users' transactions are left out.
+    pub only_direct: bool,
+}
+
 /// A batch in the inbox.
 #[derive(Clone, Debug)]
 pub struct Submitted {
@@ -87,6 +150,8 @@ impl Flags {
     pub const POLLED: Self = Self(2);
     /// Its client can be a [recipient](Commit::recipients).
     pub const TAKES_PUSHES: Self = Self(4);
+    /// It wakes the applier only if a client waits for results.
+    pub const UNHURRIED: Self = Self(8);
 
     /// Whether a flag is set.
     #[must_use]
@@ -155,8 +220,8 @@ pub enum Interest {
 pub enum PollMode {
     /// At once.
     Short,
-    /// When there is a message for the client, or after [`LONG_POLL_TIME`]. See [`Polled::can_wait`].
-    Long,
+    /// When there is a message for the client, or after about this time. See [`Polled::can_wait`].
+    Long(Duration),
     /// At once, while a commit of this client is under way.
     Overlapped,
 }
@@ -221,10 +286,12 @@ pub struct Head {
 pub struct Inbox {
     /// Those of clients.
     pub batches: Vec<(u64, Submitted)>,
-    /// Those of users' transactions.
+    /// Those of users' transactions, and direct ones.
     pub requests: Vec<(u64, Request)>,
     /// The keys of the objects that have more requests than these.
     pub behind: Vec<Bytes>,
+    /// The numbers of the first request that is left out, and of the last one. An older schema does not tell them.
+    pub unread: Option<(u64, u64)>,
     /// Where the server goes on reading, once all of these are taken. Only it understands this.
     pub cursor: Option<String>,
 }

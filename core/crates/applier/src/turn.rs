@@ -9,15 +9,16 @@ use std::sync::Arc;
 use bytes::Bytes;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::WorkerId;
-use ponos_pool_model::pool::command::{self as pool, Ending, Pushed, Reply, Sync, Synced};
+use ponos_pool_model::pool::command::{self as pool, Pushed, Reply, Sync, Synced};
 use ponos_store::machine::requests::{self, Request};
+use ponos_store::machine::sessions::Rejection;
 use ponos_store::machine::{self, Answer, Command, catalog, sessions};
 use ponos_store::notice::{Event, Notice};
 use ponos_store::object::Object;
 use ponos_store::rows::{Buffer, Range, Snapshot, Table, Visitor};
 use ponos_store::transaction::Moment;
 
-use crate::batch::{Batch, Failure, Outcome};
+use crate::batch::{self, Batch, Failure, Header, Outcome};
 use crate::cache::{Cache, Miss};
 use crate::offers::{Offer, Offers, Worker, may_push};
 use crate::readahead::{MAX_MISSES, Misses, Reach};
@@ -38,12 +39,8 @@ pub(crate) struct Applied {
     pub(crate) notices: Vec<Notice>,
     /// The workers that have synced, with their new offers.
     pub(crate) offers: Vec<(Worker, Option<Offer>)>,
-    /// The claims of workers that were mostly idle, although a backlog was waiting.
-    pub(crate) starved_claims: usize,
     pub(crate) claimed_tasks: usize,
     pub(crate) claimed_bytes: usize,
-    /// The number of its commands that only sweep, or report successes of a worker with nothing more to do.
-    pub(crate) unhurried_commands: usize,
 }
 
 /// The cache as a snapshot that notes its misses.
@@ -130,19 +127,14 @@ impl<'a> Run<'a> {
 
     pub(crate) fn batch(&mut self, batch: &Batch, behind: &[Bytes], offers: &Offers) -> Outcome {
         let Batch { header, flags, commands: Some(commands) } = batch else { return Outcome::Unknown };
-        // The only error is a miss, and then the run is thrown away.
-        if let Ok(Some(rejection)) =
-            sessions::admit(&self.base, &mut self.applied.writes, self.moment, header.id, header.answered)
-            && self.base.misses.borrow().is_empty()
-        {
+        if let Some(rejection) = self.rejection(header) {
             return Outcome::Rejected(rejection);
         }
         if flags.is_none() {
             self.base.tasks_per_sync = TASKS_PER_OLD_SYNC;
         }
         let answers = commands.iter().map(|command| {
-            let is_behind = |object: &Object| behind.iter().any(|key| key == object.key());
-            if !behind.is_empty() && command.follows_requests_to().iter().any(is_behind) {
+            if batch::follows_any(command, behind) {
                 return Err(Failure::Behind);
             }
             self.command_of(batch, command, offers)
@@ -150,12 +142,16 @@ impl<'a> Run<'a> {
         Outcome::Applied(answers.collect())
     }
 
+    /// Counts a batch for its session, unless it is rejected.
+    fn rejection(&mut self, header: &Header) -> Option<Rejection> {
+        // The only error is a miss, and then the run is thrown away.
+        let rejection =
+            sessions::admit(&self.base, &mut self.applied.writes, self.moment, header.id, header.answered);
+        rejection.ok().flatten().filter(|_| self.base.misses.borrow().is_empty())
+    }
+
     fn command_of(&mut self, batch: &Batch, command: &Command, offers: &Offers) -> Result<Answer, Failure> {
-        let Command::Pool(pool, of_pool) = command else { return Ok(self.apply(command)?) };
-        let pool::Command::Sync(sync) = &**of_pool else {
-            self.applied.unhurried_commands += usize::from(matches!(**of_pool, pool::Command::Sweep(_)));
-            return Ok(self.apply(command)?);
-        };
+        let Some((pool, sync)) = batch::sync_of(command) else { return Ok(self.apply(command)?) };
         if self.applied.claimed_bytes >= MAX_CLAIMED_BYTES {
             return Err(Failure::Behind);
         }
@@ -207,13 +203,8 @@ impl<'a> Run<'a> {
         }
         let reply = answer?.try_into()?;
         if let Reply::Synced(synced) = &reply {
-            if (synced.more || synced.claimed.len() >= sync.capacity as usize) && sync.running < sync.capacity
-            {
-                self.applied.starved_claims += synced.claimed.len();
-            }
             self.applied.claimed_tasks += synced.claimed.len();
             self.applied.claimed_bytes += synced.claimed.iter().map(|task| task.body.len()).sum::<usize>();
-            self.applied.unhurried_commands += usize::from(is_unhurried(sync, synced));
         }
         Ok(reply)
     }
@@ -232,16 +223,6 @@ impl<'a> Run<'a> {
         self.applied.notices.extend(notices);
         Ok(answer)
     }
-}
-
-fn is_unhurried(sync: &Sync, synced: &Synced) -> bool {
-    let has_succeeded = !sync.ends.is_empty()
-        && sync.ends.iter().all(|end| matches!(end.ending, Ending::Done | Ending::Discard));
-    has_succeeded
-        && sync.capacity > 0
-        && !synced.more
-        && synced.claimed.is_empty()
-        && synced.signals.is_empty()
 }
 
 /// A bug in one command must not end every applier that tries it.

@@ -107,6 +107,11 @@ pub trait PoolEngine: Send + Sync {
     /// The heartbeats of all workers.
     fn heartbeats(&self) -> Reply<'_, Vec<(WorkerId, u64)>>;
 
+    /// Waits until counts and searches have the tasks that were added before. An engine may acknowledge a task before it has applied it.
+    fn catch_up(&self) -> Reply<'_, ()> {
+        Box::pin(std::future::ready(Ok(())))
+    }
+
     /// Whether the engine has lost a write that it has acknowledged to this handle.
     fn has_lost_writes(&self) -> Reply<'_, bool> {
         Box::pin(std::future::ready(Ok(false)))

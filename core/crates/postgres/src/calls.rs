@@ -6,8 +6,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::try_join_all;
 use ponos_applier::server::{
-    Commit, Continuity, Fetched, Flags, Head, Inbox, Mark, Need, Part, Poll, PollMode, Polled, Purpose,
-    Submitted, VACANT,
+    Commit, Continuity, Fetched, Flags, Head, Inbox, Insert, Inserted, Mark, Need, Part, Poll, PollMode,
+    Polled, Purpose, Requests, Submitted, VACANT,
 };
 use ponos_base::time;
 use ponos_model::error::{Error, Result};
@@ -27,6 +27,7 @@ use crate::sessions::SessionMark;
 
 /// Later formats add numbers to the head of a poll.
 const HEAD_LENGTH_OF_FORMAT_1: usize = 11;
+const POLL_PARAMETERS: usize = 5;
 const WRITE_COMMIT_PARAMETERS: usize = 20;
 /// A batch with flags begins with this byte. A batch without begins with the id of its client, which is not zero.
 const FLAGS_MARKER: u8 = 0;
@@ -39,6 +40,10 @@ pub(crate) struct Calls {
     submit_of_format_1: String,
     poll: String,
     long_poll: String,
+    long_poll_of_format_2: String,
+    insert: String,
+    settle: String,
+    waiting_requests: String,
     commit: String,
     commit_of_format_1: String,
     fetch: String,
@@ -98,7 +103,11 @@ impl Calls {
             clock_lead: AtomicU64::new(0),
             submit: call("CALL", "submit_batch_with_flags", 2),
             submit_of_format_1: select("submit_batch", 1),
-            long_poll: select("long_poll", 5),
+            long_poll: select("wait_and_poll", 6),
+            long_poll_of_format_2: select("long_poll", 5),
+            insert: call("CALL", "submit_direct_requests", 9),
+            settle: select("settle_insert", 2),
+            waiting_requests: select("waiting_requests", 3),
             poll: select("poll", 5),
             commit: call("CALL", "store_commit", 24),
             commit_of_format_1: select("write_commit", WRITE_COMMIT_PARAMETERS),
@@ -137,17 +146,83 @@ impl Calls {
         database.query(Traffic::Commits, &self.wait_for_replica, &[]).await.map(drop)
     }
 
-    pub(crate) async fn poll(&self, database: &Database, poll: &Poll) -> Result<Polled> {
-        let parameters: [(&(dyn ToSql + Sync), Type); 5] = [
+    pub(crate) async fn insert(&self, database: &Database, insert: &Insert) -> Result<Inserted> {
+        let Insert { requests, limits, .. } = insert;
+        let texts = || requests.iter().flat_map(|request| request.fields.values());
+        // No text of Postgres can have it.
+        if texts().any(|text| text.contains('\0')) {
+            return Ok(Inserted::Declined);
+        }
+        let (pools, limits): (Vec<_>, Vec<_>) =
+            limits.iter().map(|(pool, key)| (pool.key(), &key[..])).unzip();
+        let objects: Vec<_> = requests.iter().map(|request| request.object_key().to_vec()).collect();
+        let as_json = |request: &Request| serde_json::to_vec(&request.fields).expect("texts are JSON");
+        let fields: Vec<_> = requests.iter().map(as_json).collect();
+        let data: Vec<_> = requests.iter().map(|request| &request.data[..]).collect();
+        let parameters: [(&(dyn ToSql + Sync), Type); 9] = [
+            (&insert.run.cast_signed(), Type::INT8),
+            (&insert.deadline.cast_signed(), Type::INT8),
+            (&insert.receipt.cast_signed(), Type::INT8),
+            (&pools, Type::BYTEA_ARRAY),
+            (&limits, Type::BYTEA_ARRAY),
+            (&texts().all(|text| text.is_ascii()), Type::BOOL),
+            (&objects, Type::BYTEA_ARRAY),
+            (&fields, Type::BYTEA_ARRAY),
+            (&data, Type::BYTEA_ARRAY),
+        ];
+        let row = first_row(database.query_once(Traffic::Queries, &self.insert, &parameters).await?)?;
+        Ok(match column::<Vec<i64>>(&row, 0).map_err(|error| error.with_maybe_applied(true))?[..] {
+            [0, now, number, token, _, lag_ms, _, waiting, ..] => Inserted::Stored {
+                now: now.cast_unsigned(),
+                head: Mark { number: number.cast_unsigned(), token: token.cast_unsigned() },
+                lag: Duration::from_millis(lag_ms.cast_unsigned()),
+                waiting: waiting.cast_unsigned(),
+            },
+            [place] if place > 0 => Inserted::Limited(place as usize - 1),
+            _ => Inserted::Declined,
+        })
+    }
+
+    pub(crate) async fn settle(&self, database: &Database, insert: &Insert) -> Result<bool> {
+        let parameters: [(&(dyn ToSql + Sync), Type); 2] =
+            [(&insert.deadline.cast_signed(), Type::INT8), (&insert.receipt.cast_signed(), Type::INT8)];
+        let row = first_row(database.query(Traffic::Queries, &self.settle, &parameters).await?)?;
+        column::<Option<bool>>(&row, 0)?
+            .ok_or_else(|| Error::timeout("the answer of the server was lost, and it has forgotten the call"))
+    }
+
+    pub(crate) async fn waiting_requests(
+        &self,
+        database: &Database,
+        which: &Requests,
+    ) -> Result<Option<(u64, u64)>> {
+        let parameters: [(&(dyn ToSql + Sync), Type); 3] = [
+            (&&which.pool[..], Type::BYTEA),
+            (&which.lowest.cast_signed(), Type::INT8),
+            (&which.only_direct, Type::BOOL),
+        ];
+        let row = first_row(database.query(Traffic::Queries, &self.waiting_requests, &parameters).await?)?;
+        let number = |index| column::<Option<i64>>(&row, index).map(|it| it.map(i64::cast_unsigned));
+        Ok(number(0)?.zip(number(1)?))
+    }
+
+    pub(crate) async fn poll(&self, database: &Database, format: i32, poll: &Poll) -> Result<Polled> {
+        let longest = if let PollMode::Long(time) = poll.mode { time::whole_ms(time) } else { 0 };
+        let parameters: [(&(dyn ToSql + Sync), Type); 6] = [
             (&poll.after.map(|mark| mark.number.cast_signed()), Type::INT8),
             (&poll.after.map(|mark| mark.token.cast_signed()), Type::INT8),
             (&poll.client.cast_signed(), Type::INT8),
             (&signed(poll.channels.iter().map(|channel| channel.0)), Type::INT8_ARRAY),
             (&poll.patience.map(|patience| time::whole_ms(patience).cast_signed()), Type::INT8),
+            (&longest.cast_signed(), Type::INT8),
         ];
         let traffic = if poll.mode == PollMode::Overlapped { Traffic::Queries } else { Traffic::Commits };
-        let statement = if poll.mode == PollMode::Long { &self.long_poll } else { &self.poll };
-        let rows = database.query(traffic, statement, &parameters).await?;
+        let (statement, parameters) = match poll.mode {
+            PollMode::Long(_) if format >= FORMAT => (&self.long_poll, &parameters[..]),
+            PollMode::Long(_) => (&self.long_poll_of_format_2, &parameters[..POLL_PARAMETERS]),
+            PollMode::Short | PollMode::Overlapped => (&self.poll, &parameters[..POLL_PARAMETERS]),
+        };
+        let rows = database.query(traffic, statement, parameters).await?;
         let head = rows.last().map(numbers).unwrap_or_default();
         if let Some(&[pid, clock_lead, ..]) = head.get(HEAD_LENGTH_OF_FORMAT_1..) {
             database.note_session(pid as i32);
@@ -286,7 +361,10 @@ fn read_polled(rows: &[Row]) -> Result<Polled> {
                 .requests
                 .push((id()?, Request { fields: schema::fields_of(column(row, 2)?), data: data()? })),
             b'o' => inbox.behind.push(data()?),
-            b'c' => inbox.cursor = column(row, 2)?,
+            b'c' => {
+                inbox.cursor = column(row, 2)?;
+                inbox.unread = numbers(row).first_chunk().map(|&[first, last]| (first, last));
+            }
             _ => {}
         }
     }

@@ -6,10 +6,9 @@ use ponos_model::error::{Result, quoted};
 
 use crate::database::Database;
 use crate::obstacles::Obstacles;
-use crate::schema::{FORMAT, PROTOCOL_FORMAT};
+use crate::schema::FORMAT;
+use crate::vacuum::Vacuum;
 
-/// From this many transactions on, a snapshot is old enough to bloat tables.
-const OLD_SNAPSHOT: u64 = 1_000_000;
 /// From this share on, a listener has stalled. The schema sends no notifications from one half on.
 const FILLING_QUEUE: f64 = 0.1;
 
@@ -25,15 +24,13 @@ struct DatabaseInfo {
     /// Whether anything follows its log: a standby, a subscriber or an archive.
     has_senders: bool,
     waits_for_replica: bool,
-    vacuums: bool,
+    vacuum: Vacuum,
     /// The default isolation of transactions.
     isolation: String,
     /// The number of refused requests that it keeps.
     refused: u64,
     /// The number of requests that wait while no client applies them.
     unapplied: u64,
-    /// The number of transactions that have begun since its oldest snapshot.
-    snapshot_age: u64,
     /// The share of the server's queue of notifications that is in use.
     notification_queue: f64,
     is_read_only: bool,
@@ -54,11 +51,10 @@ impl DatabaseInfo {
             replicas: count("replicas") as usize,
             has_senders: row.get("has_senders"),
             waits_for_replica: row.get("waits_for_replica"),
-            vacuums: row.get("vacuums"),
+            vacuum: Vacuum::of(&row),
             isolation: row.get("isolation"),
             refused: count("refused"),
             unapplied: count("unapplied"),
-            snapshot_age: count("snapshot_age"),
             notification_queue: row.get("notification_queue"),
             is_read_only: row.get("is_read_only"),
             roles_with_excess: row.get("roles_with_excess"),
@@ -83,7 +79,7 @@ pub(crate) async fn findings(database: &Database, format: i32) -> Result<Vec<Fin
         ("version", version(&info, format)),
         ("persistence", persistence(&info)),
         ("replicas", replicas(&info)),
-        ("vacuum", vacuum(&info)),
+        ("vacuum", info.vacuum.judge()),
         ("notifications", notifications(&info, database.can_listen().await)),
         ("isolation", isolation(&info)),
         ("requests", requests(&info)),
@@ -140,21 +136,6 @@ fn replicas(info: &DatabaseInfo) -> Judgement {
     (severity, message.into(), remedy)
 }
 
-fn vacuum(info: &DatabaseInfo) -> Judgement {
-    if !info.vacuums {
-        return (
-            Severity::Danger,
-            "autovacuum is off, so the tables only grow".into(),
-            "set autovacuum = on",
-        );
-    }
-    if info.snapshot_age < OLD_SNAPSHOT {
-        return fine("dead rows are removed");
-    }
-    let message = format!("a snapshot is {} transactions old, so the tables grow", info.snapshot_age);
-    (Severity::Warning, message, "end the oldest transaction in pg_stat_activity")
-}
-
 fn notifications(info: &DatabaseInfo, can_listen: bool) -> Judgement {
     if info.notification_queue >= FILLING_QUEUE {
         let message = format!(
@@ -183,8 +164,7 @@ fn isolation(info: &DatabaseInfo) -> Judgement {
 
 fn requests(info: &DatabaseInfo) -> Judgement {
     if info.unapplied > 0 && info.refused == 0 {
-        let message =
-            format!("{} request(s) of transactions wait, and no program applies them", info.unapplied);
+        let message = format!("{} request(s) wait, and no program applies them", info.unapplied);
         return (Severity::Warning, message, "start a worker");
     }
     if info.refused == 0 {
@@ -196,7 +176,7 @@ fn requests(info: &DatabaseInfo) -> Judgement {
 
 fn version(info: &DatabaseInfo, format: i32) -> Judgement {
     let server = format!("the server has version {:.20}", info.version.split(' ').next().unwrap_or_default());
-    if format >= PROTOCOL_FORMAT {
+    if format >= FORMAT {
         return fine(&server);
     }
     (

@@ -152,18 +152,19 @@ impl Connection {
         });
     }
 
-    /// Takes the lock that has the ends of tasks announced. It does not wait: the connection of `listen_url` may hang.
-    pub(crate) fn await_results(&self, schema: &str, bell: &Arc<Bell>) {
-        if self.state.awaits_results.swap(true, Ordering::SeqCst) {
+    /// Takes or frees the lock that has the ends of tasks announced. It does not wait: the connection of `listen_url` may hang.
+    pub(crate) fn await_results(&self, awaits: bool, schema: &str, bell: &Arc<Bell>) {
+        if self.state.awaits_results.swap(awaits, Ordering::SeqCst) == awaits {
             return;
         }
-        let question =
-            schema::expand("SELECT WHERE pg_catalog.pg_try_advisory_lock_shared(RESULTS_LOCK)", schema);
+        let function = if awaits { "pg_try_advisory_lock_shared" } else { "pg_advisory_unlock_shared" };
+        let question = schema::expand(&format!("SELECT WHERE pg_catalog.{function}(RESULTS_LOCK)"), schema);
         let client = self.client.clone();
         let state = self.state.clone();
         let bell = bell.clone();
         self.tasks.spawn(async move {
             match client.query_typed(&question, &[]).await {
+                _ if !awaits => {}
                 Ok(rows) if rows.is_empty() => state.awaits_results.store(false, Ordering::SeqCst),
                 _ => bell.interrupted(),
             }

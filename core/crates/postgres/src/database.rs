@@ -109,8 +109,12 @@ impl Database {
         let link = self.connector.listening_link().await?;
         let direct = self.listener.connection();
         let listening = direct.as_deref().unwrap_or_else(|| link.connection(Traffic::Commits));
-        if interest == Interest::Results && listening.is_direct() {
-            listening.await_results(&self.schema, &self.connector.receiver.bell);
+        if listening.is_direct() {
+            listening.await_results(
+                interest == Interest::Results,
+                &self.schema,
+                &self.connector.receiver.bell,
+            );
         }
         Ok(())
     }
@@ -152,6 +156,18 @@ impl Database {
         let script =
             format!("SET LOCAL lock_timeout = {}; {script}", self.timeout.as_millis().min(i32::MAX as u128));
         self.supervised(&link, Traffic::Commits, link.connection(Traffic::Commits).run_script(&script)).await
+    }
+
+    /// Runs a statement that must not be sent twice.
+    pub(crate) async fn query_once(
+        &self,
+        traffic: Traffic,
+        sql: &str,
+        parameters: &Parameters<'_>,
+    ) -> Result<Vec<Row>> {
+        self.listener.wanted.notify_one();
+        let link = self.connector.link().await.map_err(|error| error.with_maybe_applied(false))?;
+        self.supervised(&link, traffic, link.connection(traffic).query(sql, parameters)).await
     }
 
     /// Runs a statement, again while it meets a lock. It has to be one that does no harm if it is done twice.

@@ -24,5 +24,6 @@ mod socket;
 mod system;
 mod target;
 mod test_clock;
+mod vacuum;
 
 const LOG_TARGET: &str = "ponos::engine::postgres";

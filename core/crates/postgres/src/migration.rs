@@ -51,6 +51,9 @@ pub(crate) async fn prepare(database: &Database, migrates: bool) -> Result<i32> 
     Ok(FORMAT)
 }
 
+/// A migration that only brings speed must not hold up the users of the views. It does wait for another client that migrates.
+const IMPATIENCE: &str = "SELECT pg_advisory_xact_lock(hashtext('ponos'), hashtext(btrim('SCHEMA_NAME', '\"'))); SET LOCAL lock_timeout = 250; ";
+
 async fn migrate(database: &Database, is_allowed: bool) -> Result<i32> {
     let format = database.ask("SELECT coalesce(ponos.check_format(FORMAT_NUMBER), 1)").await?.get(0);
     if format >= FORMAT {
@@ -58,14 +61,25 @@ async fn migrate(database: &Database, is_allowed: bool) -> Result<i32> {
     }
     let mut error = None;
     if is_allowed {
-        match database.run_script(&schema::script(&database.schema)).await {
+        let impatience = if format >= PROTOCOL_FORMAT { IMPATIENCE } else { "" };
+        let script = schema::expand(impatience, &database.schema) + &schema::script(&database.schema);
+        match database.run_script(&script).await {
             Ok(()) => return Ok(FORMAT),
-            Err(failure) => error = Some(failure.to_string()),
+            Err(failure) => error = Some(failure),
         }
     }
     if format >= PROTOCOL_FORMAT {
+        if let Some(error) = error.filter(Error::passes) {
+            log!(
+                warn,
+                schema = database.schema,
+                %error,
+                "the schema keeps its older and slower format, maybe because an open transaction has read a view: run the output of `ponos sql`"
+            );
+        }
         return Ok(format);
     }
+    let error = error.map(|error| error.to_string());
     log!(
         warn,
         schema = database.schema,

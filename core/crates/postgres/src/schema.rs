@@ -4,25 +4,32 @@ use std::collections::BTreeMap;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use ponos_applier::server::{Flags, LONG_POLL_TIME, MAX_BUSY_TIME, VACANT};
+use ponos_applier::server::{COMMIT_INTERVAL, Flags, MAX_AWAITED_REQUESTS, MAX_BUSY_TIME, VACANT};
 use ponos_model::error::{Error, Result};
+use ponos_pool_model::pool::NEVER;
+use ponos_pool_model::pool::checkpoint::DIVERGENCE_PREFIX;
 use ponos_store::machine::requests::Request;
 
 /// The format of the schemas that this release creates. It also works on formats 1 and 2, which have the same tables.
 pub(crate) const FORMAT: i32 = 3;
 
-/// The oldest format that has all that a client calls. Format 3 has changed only `grant_to`.
+/// The oldest format that is safe in a restore. Format 3 is faster, but has the same protocol.
 pub(crate) const PROTOCOL_FORMAT: i32 = 2;
+
+/// Postgres compresses a value from about this size on.
+const LARGE_VALUE_BYTES: usize = 2_000;
 
 // Some tools for migrations take `?`, `%` and `:name` for parameters, so these files have none.
 const SCRIPT: &str = include_str!("sql/script.sql");
 const TABLES: &str = include_str!("sql/tables.sql");
-const VIEWS: &str = include_str!("sql/views.sql");
-/// A migration replaces these, which waits for no lock of running work.
-const ROUTINES: [&str; 8] = [
+/// A migration replaces these. It waits only for users of the views.
+const ROUTINES: [&str; 11] = [
+    include_str!("sql/views.sql"),
+    include_str!("sql/lookups.sql"),
     include_str!("sql/protocol.sql"),
     include_str!("sql/inbox.sql"),
     include_str!("sql/waiting.sql"),
+    include_str!("sql/direct.sql"),
     include_str!("sql/copies.sql"),
     include_str!("sql/requests.sql"),
     include_str!("sql/once.sql"),
@@ -31,7 +38,12 @@ const ROUTINES: [&str; 8] = [
 ];
 
 /// Words of the files that stand for clauses.
-const CLAUSES: [(&str, &str); 10] = [
+const CLAUSES: [(&str, &str); 14] = [
+    // The parts that the view of tasks shares with its lookups.
+    ("TASK_COLUMNS", include_str!("sql/fragments/task_columns.sql")),
+    ("TASK_OFFSETS", include_str!("sql/fragments/task_offsets.sql")),
+    ("REQUEST_COLUMNS", include_str!("sql/fragments/request_columns.sql")),
+    ("REQUESTED_TASKS", include_str!("sql/fragments/requested_tasks.sql")),
     ("AS_OWNER", "SECURITY DEFINER SET search_path = pg_catalog, pg_temp"),
     // Plans must not depend on statistics: a table that was empty when it was analysed may have a million rows a minute later.
     ("BY_ONE_KEY", "SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan"),
@@ -65,7 +77,7 @@ pub(crate) fn channel(schema: &str) -> String {
 
 /// The text of a file for one schema. Its name has been [checked](ponos_base::url::PostgresUrl::schema_of).
 pub(crate) fn expand(sql: &str, schema: &str) -> String {
-    let sql = CLAUSES.iter().fold(sql.to_owned(), |sql, (word, clause)| sql.replace(word, clause));
+    let sql = CLAUSES.iter().fold(sql.to_owned(), |sql, (word, clause)| sql.replace(word, clause.trim_end()));
     let quoted = format!("\"{schema}\"");
     sql.replace("ponos.", &format!("{quoted}."))
         .replace("SCHEMA_NAME", &quoted)
@@ -74,7 +86,15 @@ pub(crate) fn expand(sql: &str, schema: &str) -> String {
         .replace("FORMAT_NUMBER", &FORMAT.to_string())
         .replace("VACANT_MS", &VACANT.as_millis().to_string())
         .replace("MAX_BUSY_MS", &MAX_BUSY_TIME.as_millis().to_string())
-        .replace("LONG_POLL_MS", &LONG_POLL_TIME.as_millis().to_string())
+        .replace("COMMIT_INTERVAL_MS", &COMMIT_INTERVAL.as_millis().to_string())
+        .replace("MAX_AWAITED_REQUESTS", &MAX_AWAITED_REQUESTS.to_string())
+        .replace(
+            "DIVERGENCE_PREFIX",
+            &DIVERGENCE_PREFIX.bytes().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>().concat(),
+        )
+        .replace("UNHURRIED_FLAG", &Flags::UNHURRIED.0.to_string())
+        .replace("UNBOUNDED", &NEVER.to_string())
+        .replace("LARGE_VALUE_BYTES", &LARGE_VALUE_BYTES.to_string())
         .replace("HEARTBEATS_FLAG", &Flags::HEARTBEATS.0.to_string())
         .replace("TABLE_COUNT", &TABLES.matches("CREATE TABLE").count().to_string())
 }
@@ -83,8 +103,7 @@ pub(crate) fn expand(sql: &str, schema: &str) -> String {
 #[must_use]
 pub fn script(schema: &str) -> String {
     let routines = ROUTINES.join("\n").replace("\nCREATE ", "\nCREATE OR REPLACE ");
-    let sql =
-        SCRIPT.replace("TABLES_AND_VIEWS", &[TABLES, VIEWS].join("\n")).replace("ALL_ROUTINES", &routines);
+    let sql = SCRIPT.replace("ALL_TABLES", TABLES).replace("ALL_ROUTINES", &routines);
     expand(&sql, schema)
 }
 

@@ -6,7 +6,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::{OptionFuture, join};
 use parking_lot::Mutex;
-use ponos_applier::server::{Commit, Continuity, Fetched, Need, Poll, Polled, Purpose, Server, Submitted};
+use ponos_applier::server::{
+    Commit, Continuity, Fetched, Insert, Inserted, Need, Poll, Polled, Purpose, Requests, Server, Submitted,
+};
 use ponos_base::time::{self, Instant};
 use ponos_engine::health::Access;
 use ponos_model::error::{Error, ErrorCode, Result};
@@ -28,7 +30,8 @@ const MAX_PAUSE: Duration = Duration::from_secs(60);
 const LAST_TOKEN: &str = "SELECT numbers[4] FROM ponos.read_rows('{}', '{}', '{}', '{}', '{}', '{}', NULL)";
 
 fn has_pushed_reply(message: &Bytes) -> bool {
-    notice::decode(message.clone()).is_some_and(|notices| notices.iter().any(Notice::is_pushed_reply))
+    notice::decode(message.clone())
+        .is_some_and(|notices| notices.iter().find_map(Notice::pushed_reply).is_some())
 }
 
 /// One client's use of a schema.
@@ -112,7 +115,7 @@ impl Postgres {
 
     async fn poll_confirmed(&self, poll: &Poll) -> Result<Polled> {
         self.database.listen(poll.interest).await?;
-        let polled = self.calls.poll(&self.database, poll).await?;
+        let polled = self.calls.poll(&self.database, self.format(), poll).await?;
         self.note_poll(&polled);
         let has_answer = polled.messages.iter().any(|(channel, _)| channel.0 == poll.client);
         let is_late =
@@ -131,7 +134,8 @@ impl Postgres {
     async fn commit_and_poll(&self, commit: &Commit, then: &Poll) -> Result<Option<Polled>> {
         let Self { database, calls, .. } = self;
         // Without a pooler, the poll shares the round trip.
-        let early_poll = OptionFuture::from(database.is_direct().then(|| calls.poll(database, then)));
+        let early_poll =
+            OptionFuture::from(database.is_direct().then(|| calls.poll(database, self.format(), then)));
         let (stored, early) =
             join(calls.commit(database, self.format(), commit, then.client), early_poll).await;
         let is_stored = match stored {
@@ -146,7 +150,10 @@ impl Postgres {
         // The early poll has overtaken a commit that has met a lock.
         let polled = match early.and_then(Result::ok).filter(has_commit) {
             Some(polled) => polled,
-            None => calls.poll(database, then).await.map_err(|error| error.with_maybe_applied(true))?,
+            None => calls
+                .poll(database, self.format(), then)
+                .await
+                .map_err(|error| error.with_maybe_applied(true))?,
         };
         if !is_stored && !has_commit(&polled) {
             return Ok(None);
@@ -183,6 +190,30 @@ impl Server for Postgres {
         Box::pin(self.call(Access::Write, async move {
             self.calls.submit(&self.database, self.format(), &batches, wakes).await
         }))
+    }
+
+    /// A test must not move the clock past a request.
+    fn takes_direct_requests(&self) -> bool {
+        self.format() >= schema::FORMAT && self.test_clock.is_none()
+    }
+
+    /// It reports no failure, because another call follows.
+    fn insert<'a>(&'a self, insert: &'a Insert) -> Reply<'a, Inserted> {
+        Box::pin(async {
+            if self.is_doubted.load(Ordering::Relaxed) || self.database.health.has_outage() {
+                return Ok(Inserted::Declined);
+            }
+            let inserted = self.calls.insert(&self.database, insert).await?;
+            self.database.report(Access::Write, Ok(inserted))
+        })
+    }
+
+    fn settle<'a>(&'a self, insert: &'a Insert) -> Reply<'a, bool> {
+        Box::pin(self.call(Access::Write, self.calls.settle(&self.database, insert)))
+    }
+
+    fn waiting_requests<'a>(&'a self, which: &'a Requests) -> Reply<'a, Option<(u64, u64)>> {
+        Box::pin(self.call(Access::Read, self.calls.waiting_requests(&self.database, which)))
     }
 
     fn poll<'a>(&'a self, poll: &'a Poll) -> Reply<'a, Polled> {

@@ -22,6 +22,7 @@ use ponos_pool_model::pool::store::TASKS_PER_SYNC;
 
 use crate::machine::{Answer, Command};
 use crate::notice::{Channel, Notice};
+use crate::object::Object;
 use crate::rows::Snapshot;
 use crate::transaction::Moment;
 
@@ -74,7 +75,7 @@ pub trait Backend: Send + Sync {
     }
 
     /// Waits until those are applied that were committed before.
-    fn catch_up(&self) -> Reply<'_, ()> {
+    fn catch_up<'a>(&'a self, _need: CatchUp<'a>) -> Reply<'a, ()> {
         Box::pin(async { Ok(()) })
     }
 
@@ -100,6 +101,18 @@ pub trait Backend: Send + Sync {
     fn close(&self) -> Reply<'_, ()> {
         Box::pin(async { Ok(()) })
     }
+}
+
+/// The requests that a caller of [`Backend::catch_up`] needs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CatchUp<'a> {
+    /// Those of all objects.
+    All,
+    /// Those of one pool.
+    Pool(&'a Object),
+    /// The tasks of one pool that a client has acknowledged, and its other requests unless they take long.
+    /// Operators need their counts most when the store is behind.
+    Acknowledged(&'a Object),
 }
 
 /// Gets the notices of a backend. Its methods are called in order, and must not wait or call the backend.

@@ -115,10 +115,17 @@ impl Notice {
         })
     }
 
-    /// Whether it stands for the answer to a command.
+    /// The answer to a worker's sync, if it stands for one.
     #[must_use]
-    pub const fn is_pushed_reply(&self) -> bool {
-        matches!(self, Self::Object(_, Event::Pool(command::Notice::Pushed(_))))
+    pub fn pushed_reply(&self) -> Option<&command::Synced> {
+        let Self::Object(_, Event::Pool(command::Notice::Pushed(pushed))) = self else { return None };
+        Some(&pushed.synced)
+    }
+
+    /// Whether a worker has to sync.
+    #[must_use]
+    pub const fn wakes_worker(&self) -> bool {
+        matches!(self, Self::Object(_, Event::Pool(command::Notice::Wake(_))))
     }
 
     /// Appends its bytes, however many they are.

@@ -49,6 +49,7 @@ impl Pool {
         let (now, mut classes) = (self.shared.engine.now(), BTreeMap::new());
         let read = async {
             let _pass = self.shared.enter()?;
+            self.shared.catch_up().await?;
             for state in
                 [State::Ready, State::InLine, State::Held, State::Delayed, State::Retrying, State::Waiting]
             {

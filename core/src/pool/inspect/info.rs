@@ -184,6 +184,7 @@ impl Pool {
                 return parted.tasks(state, most).await;
             }
             let _pass = self.shared.enter()?;
+            self.shared.catch_up().await?;
             self.with_infos(self.shared.first_tasks(state, most).await?).await
         };
         found.await.map_err(|error: Error| error.at("pool.tasks", self.name()))

@@ -54,6 +54,7 @@ impl Pool {
                 return parted.limits().await;
             }
             let (_pass, pause) = (self.shared.enter()?, keys::pause(""));
+            self.shared.catch_up().await?;
             let name = |(row, _): (Bytes, Bytes)| Whose::of_key(row.strip_prefix(&pause[..]).unwrap_or(&row));
             let names: BTreeSet<Whose> =
                 self.shared.table(Table::Limits).await?.into_iter().filter_map(name).collect();
@@ -80,6 +81,7 @@ impl Pool {
                 return parted.counts().await;
             }
             let _pass = self.shared.enter()?;
+            self.shared.catch_up().await?;
             let count = |(key, account): (Bytes, Bytes)| {
                 let whose =
                     Whose::of_key(&key).filter(|whose| matches!(whose, Whose::Tenant(_) | Whose::Kind(_)))?;

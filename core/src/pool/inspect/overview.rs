@@ -212,6 +212,7 @@ impl Pool {
                 return parted.info().await;
             }
             let (_pass, shared) = (self.shared.enter()?, &self.shared);
+            shared.catch_up().await?;
             let pause = [keys::pause(keys::POOL)];
             let (census, waiting, pause) = tokio::try_join!(biased; shared.census(), shared.waiting(), shared.rows(Table::Limits, &pause))?;
             let kinds = shared.kinds(&census, &waiting).await?;

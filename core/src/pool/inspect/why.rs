@@ -229,6 +229,7 @@ impl Pool {
             }
             let _pass = self.shared.enter()?;
             check_name("key", key)?;
+            self.shared.catch_up().await?;
             let spec = Spec { tenant: (*self.tenant).into(), key: key.into(), ..Spec::default() };
             if let Some(why) = self.why_held(&spec).await? {
                 return Ok(why);

@@ -37,7 +37,15 @@ impl Pool {
             self.parts().map_or(Ok(()), |parted| parted.check_predecessors(&new.options))?;
             let (_, add) = self.add_of_one(&new, false);
             let id = &self.shared.id;
-            self.shared.engine.statement(&Request::enqueue(&id.scope, &id.name, &new.marked(add)))
+            let request = Request::enqueue(&id.scope, &id.name, &new.marked(add));
+            // A request cannot create the parts of a pool, and a handle that only inspects creates nothing.
+            let options = self.shared.options();
+            let creates = self.parts().is_none() && !options.inspect;
+            self.shared.engine.statement(&if creates {
+                request.reopening(&options.settings())
+            } else {
+                request
+            })
         };
         statement().map_err(|error| error.at("pool.enqueue_statement", self.name()))
     }

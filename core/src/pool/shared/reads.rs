@@ -72,6 +72,11 @@ impl Shared {
         }
     }
 
+    /// To be called once by each operation that counts or searches tasks, so that it finds all that were enqueued before.
+    pub(crate) async fn catch_up(&self) -> Result<()> {
+        self.read(|| self.link.catch_up()).await
+    }
+
     /// Reads records. The header is read with them, so that those of a later format are not misread.
     #[boxed]
     pub(crate) async fn get(&self, keys: &[Key]) -> Result<Vec<Option<Bytes>>> {

@@ -75,6 +75,7 @@ impl<'a> Scan<'a> {
     }
 
     async fn begin(&mut self) -> Result<()> {
+        self.shared.catch_up().await?;
         self.began = self.shared.header().await?.stamp;
         for state in &self.states {
             let (from, end) = self.bounds(*state);

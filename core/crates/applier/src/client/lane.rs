@@ -11,9 +11,9 @@ use ponos_base::time::{self, Instant};
 use ponos_model::error::{Error, Result};
 use ponos_store::machine::sessions::{BatchId, Rejection};
 use ponos_store::machine::{Answer, Command};
-use tokio::sync::oneshot;
 
 use crate::batch::{self, Batch, Failure, Fitness, Header, Outcome};
+use crate::client::job::{Caller, Job};
 use crate::client::pace::Backlog;
 use crate::server::{Flags, Submitted};
 
@@ -23,15 +23,6 @@ const BATCH_BYTES: usize = 1 << 20;
 const MAX_OPEN_BATCHES: usize = 4;
 /// For how long a session takes new batches.
 const SESSION_DURATION: Duration = Duration::from_secs(10);
-
-pub(crate) type Caller = oneshot::Sender<Result<Answer>>;
-
-/// A command that is in no batch yet.
-pub(crate) struct Job {
-    pub(crate) command: Command,
-    pub(crate) caller: Caller,
-    pub(crate) since: Instant,
-}
 
 struct Open {
     number: u64,
@@ -99,16 +90,6 @@ impl Lane {
         !self.has_waiting() && self.open.is_empty()
     }
 
-    /// The number of commands without an answer.
-    pub(crate) fn commands(&self) -> usize {
-        self.waiting.len() + self.open.iter().map(|open| open.commands.len()).sum::<usize>()
-    }
-
-    /// Whether some commands wait, but too few to fill a batch.
-    pub(crate) fn can_gather(&self) -> bool {
-        (1..BATCH_COMMANDS).contains(&self.waiting.len())
-    }
-
     pub(crate) fn backlog(&self) -> Option<Backlog> {
         Some(Backlog {
             since: self.open.front()?.sealed,
@@ -131,7 +112,7 @@ impl Lane {
     /// Fails the commands that have waited for a batch for this long.
     pub(crate) fn fail_waiting(&mut self, now: Instant, waited: Duration, error: &Error) {
         while let Some(job) = self.waiting.pop_front_if(|job| job.since + waited <= now) {
-            drop(job.caller.send(Err(error.again().with_maybe_applied(false))));
+            job.caller.send(Err(error.again().with_maybe_applied(false)));
         }
     }
 
@@ -233,6 +214,11 @@ impl Lane {
         self.open.iter_mut().for_each(|open| open.is_lent = false);
     }
 
+    /// Whether all commands that are to be submitted pass this test.
+    pub(crate) fn are_all_unsubmitted(&self, test: impl Fn(&Command) -> bool) -> bool {
+        self.open.iter().filter(|open| !open.is_submitted).flat_map(|open| &*open.commands).all(test)
+    }
+
     /// The batches that are to be submitted. They count as submitted from now on.
     pub(crate) fn submit(&mut self, fitness: Fitness, flags: Flags) -> Vec<Submitted> {
         let flags = flags.with(Flags::HEARTBEATS, self.has_heartbeats);
@@ -282,10 +268,10 @@ impl Lane {
     fn answer(&mut self, open: Open, answers: Vec<Result<Answer, Failure>>) {
         for ((command, (caller, since)), answer) in open.commands.iter().zip(open.callers).zip(answers) {
             match answer {
-                Ok(answer) => drop(caller.send(Ok(answer))),
-                Err(Failure::Error(kind, message)) => drop(caller.send(Err(Error::new(kind, message)))),
+                Ok(answer) => caller.send(Ok(answer)),
+                Err(Failure::Error(kind, message)) => caller.send(Err(Error::new(kind, message))),
                 Err(Failure::Behind) if time::awake() >= since + self.timeout * 3 / 4 => {
-                    drop(caller.send(Err(behind())));
+                    caller.send(Err(behind()));
                 }
                 Err(Failure::Behind) => {
                     // Jobs wait in the order of their calls.
@@ -308,7 +294,7 @@ impl Lane {
 impl Open {
     fn fail(self, error: &Error) {
         for (caller, _) in self.callers {
-            drop(caller.send(Err(error.again().with_maybe_applied(self.may_be_stored || self.is_lent))));
+            caller.send(Err(error.again().with_maybe_applied(self.may_be_stored || self.is_lent)));
         }
     }
 }

@@ -2,6 +2,8 @@
 
 pub(super) mod bell;
 pub(super) mod deferrals;
+pub(super) mod inserter;
+pub(super) mod job;
 pub(super) mod lane;
 pub(super) mod outbox;
 pub(super) mod pace;

@@ -6,7 +6,8 @@ use ponos_base::time::Instant;
 use ponos_store::machine::sessions::BatchId;
 
 use crate::batch::Outcome;
-use crate::client::lane::{Job, Lane};
+use crate::client::job::Job;
+use crate::client::lane::Lane;
 use crate::client::pace::Backlog;
 
 pub(crate) struct Outbox {

@@ -6,7 +6,8 @@ use ponos_base::time::Instant;
 
 use crate::batch::Rank;
 use crate::client::bell::Rings;
-use crate::server::VACANT;
+use crate::pacing::END_PAUSE;
+use crate::server::{COMMIT_INTERVAL, PollMode, VACANT};
 
 const fn ms(count: u64) -> Duration {
     Duration::from_millis(count)
@@ -27,12 +28,18 @@ const MAX_EXTRA_PATIENCE: Duration = ms(1_000);
 /// A poll of this age says nothing about the server's clock and turn.
 const STALE: Duration = ms(10_000);
 
+const MIN_LONG_POLL: Duration = ms(50);
+/// A long poll of a worker holds up its heartbeats.
+const WORKER_LONG_POLL: Duration = ms(125);
+/// A server may log each wait for a lock that takes a second.
+const MAX_LONG_POLL: Duration = ms(900);
+
 /// The next step of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Step {
     /// With the patience of [`Poll`](crate::server::Poll).
     Poll(Option<Duration>),
-    LongPoll(Option<Duration>),
+    LongPoll(Option<Duration>, PollMode),
     Submit,
     /// Submits all open batches again.
     Resubmit,
@@ -52,6 +59,8 @@ pub(crate) struct Pace {
     pub(crate) inbox: Option<bool>,
     /// When its applier has to commit a draft that it holds back.
     pub(crate) held_until: Option<Instant>,
+    /// The age of the newest commit at its last poll.
+    pub(crate) head_age: Duration,
     /// Whether the turn was vacant at its last poll.
     pub(crate) was_vacant: bool,
     /// See [`Polled`](crate::server::Polled) for these two.
@@ -74,7 +83,7 @@ pub(crate) struct Pace {
     pub(crate) submitted: Instant,
     pub(crate) committed: Instant,
     pub(crate) active: Instant,
-    /// When it last saw a request, as the applier.
+    /// When it last saw the request of a user's transaction, as the applier.
     pub(crate) requested: Instant,
     /// Since when requests wait that no applier takes.
     pub(crate) neglected: Option<Instant>,
@@ -99,6 +108,7 @@ impl Pace {
             reached: 0,
             inbox: None,
             held_until: None,
+            head_age: Duration::ZERO,
             was_vacant: false,
             can_wait: false,
             is_backlogged: false,
@@ -138,19 +148,36 @@ impl Pace {
             _ if rings.commit > self.reached => Step::Poll(patience),
             (Some(false), _) if rings.has_batch => Step::Poll(patience),
             (Some(false), _) => {
-                self.held_until.or_else(|| self.inbox_poll(rings)).map_or(Step::Wait(None), poll_at)
+                let promised = self.after_head(COMMIT_INTERVAL).or_else(|| self.after_head(END_PAUSE));
+                let next = [self.held_until, promised, self.inbox_poll(rings)].into_iter().flatten().min();
+                next.map_or(Step::Wait(None), poll_at)
             }
             (None, _) if waits_since.is_some() && (self.was_vacant || self.must_apply) => {
                 Step::Poll(patience)
             }
             (None, Some(backlog)) if now >= self.resubmit_at(backlog.since) => Step::Resubmit,
-            (None, Some(Backlog { is_polled: true, .. })) if self.can_wait => Step::LongPoll(patience),
+            (None, Some(Backlog { is_polled: true, since, .. })) if self.can_wait => {
+                Step::LongPoll(patience, self.long_poll(since, now))
+            }
             (None, _) => {
                 let is_notified = rings.works && backlog.is_none_or(|backlog| !backlog.is_polled);
                 let next = self.message_poll(is_notified, waits_since).into_iter().chain(self.deferred).min();
                 next.map_or(Step::Wait(None), poll_at)
             }
         }
+    }
+
+    /// When this time has passed since the newest commit began, unless it had at the last poll.
+    pub(crate) fn after_head(&self, time: Duration) -> Option<Instant> {
+        (self.head_age < time).then(|| self.polled + time.saturating_sub(self.head_age))
+    }
+
+    /// A poll that waits for an answer for as long as this client, which waits since then, would not take the turn anyway.
+    pub(crate) fn long_poll(&self, since: Instant, now: Instant) -> PollMode {
+        let last_commit = self.polled.checked_sub(self.head_age).unwrap_or(since);
+        let impatient = since.max(last_commit).max(self.busy.unwrap_or(since)) + self.own_patience();
+        let longest = if self.rank == Rank::Worker { WORKER_LONG_POLL } else { MAX_LONG_POLL };
+        PollMode::Long(impatient.saturating_duration_since(now).clamp(MIN_LONG_POLL, longest))
     }
 
     /// For how long the applier must have committed nothing, for a client to take the turn that waits since then.

@@ -21,9 +21,6 @@ const CACHE_BYTES: usize = 32 << 20;
 const MAX_CLOCK_ROLLBACK_MS: u64 = 60_000;
 /// After this long, the applier commits what it has, and reads the next heartbeats.
 const TURN_TIME: Duration = Duration::from_millis(25);
-/// For this long after a commit, the ends of tasks that nobody waits for are held back. At a steady load they then share the commit of the
-/// next new task, which would otherwise wait behind theirs.
-const HOLD_TIME: Duration = Duration::from_millis(15);
 /// A healthy client needs far less for a row of its load.
 const MAX_TIME_PER_ROW: Duration = Duration::from_micros(25);
 
@@ -187,12 +184,11 @@ impl Driver {
         }
     }
 
+    /// The end of the [pause](crate::pacing) before the next commit, unless it is over.
     pub(super) fn holds_draft_until(&self, now: Instant) -> Option<Instant> {
-        let until = self.pace.committed + HOLD_TIME;
-        let is_unobserved =
-            self.has_no_waiters && self.interest == Interest::Notices && self.poller.is_none();
-        (now < until && is_unobserved && self.applier.can_hold_draft() && self.shared.bell.rings().works)
-            .then_some(until)
+        let is_awaited = !self.has_no_waiters || self.interest == Interest::Results || self.poller.is_some();
+        let pause = self.applier.urgency().pause();
+        self.pace.after_head(pause).filter(|until| now < *until && !is_awaited)
     }
 
     fn seal_draft(&mut self) -> Commit {
@@ -305,7 +301,7 @@ impl Driver {
         let now = time::awake();
         self.pace.committed = now;
         self.pace.active = now;
-        if !commit.requests.is_empty() {
+        if stored.has_silent_request {
             self.pace.requested = now;
         }
         self.pace.races_lost = 0;

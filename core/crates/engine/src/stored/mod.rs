@@ -194,7 +194,7 @@ impl Engine for StoredEngine {
         let object = Object::new(&id.scope, Kind::Pool, &id.name, "");
         Box::pin(ready(self.store().map(|store| {
             let handle = store.open(object, Listener::Pool { subscriber: listener, topics: Vec::new() });
-            Arc::new(pool::StoredPool { handle }) as Arc<dyn PoolEngine>
+            Arc::new(pool::StoredPool::new(handle)) as Arc<dyn PoolEngine>
         })))
     }
 

@@ -5,11 +5,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use parking_lot::Mutex;
 use ponos_pool_model::pool::WorkerId;
 use ponos_pool_model::pool::command::{self, Command, Open};
 use ponos_pool_model::pool::keys::{self, Key};
 use ponos_pool_model::pool::records::Settings;
 use ponos_pool_model::pool::store::Table;
+use ponos_store::backend::CatchUp;
 use ponos_store::machine::{self, pool};
 use ponos_store::rows::Range;
 
@@ -19,15 +21,21 @@ use crate::Reply;
 use crate::pool::{PoolEngine, Topic, opened};
 
 pub(super) struct StoredPool {
-    pub(super) handle: Handle,
+    handle: Handle,
+    /// Those of the last read of the heartbeats.
+    workers: Mutex<Option<Arc<[WorkerId]>>>,
 }
 
 impl StoredPool {
-    /// Makes a call. If that lacks a task, which a user's transaction may just have committed, it is made again behind those requests.
+    pub(super) fn new(handle: Handle) -> Self {
+        Self { handle, workers: Mutex::default() }
+    }
+
+    /// Makes a call. If that lacks a task, which may still be a request, it is made again behind those requests.
     fn with_requests<'a, T: Send + 'a>(
         &'a self,
         call: impl Fn() -> Reply<'a, T> + Send + 'a,
-        lacks_task: impl FnOnce(&T) -> bool + Send + 'a,
+        lacks_task: impl Fn(&T) -> bool + Send + 'a,
     ) -> Reply<'a, T> {
         let first = call();
         let Some(backend) = Some(&self.handle.store.backend).filter(|backend| backend.takes_requests())
@@ -39,8 +47,10 @@ impl StoredPool {
             if !lacks_task(&answer) {
                 return Ok(answer);
             }
-            backend.catch_up().await?;
-            call().await
+            let caught_up = backend.catch_up(CatchUp::Pool(&self.handle.object)).await;
+            // A client that may not write can still find the task, in a preview of the requests.
+            let answer = call().await?;
+            if lacks_task(&answer) { caught_up.map(|()| answer) } else { Ok(answer) }
         })
     }
 
@@ -128,7 +138,17 @@ impl PoolEngine for StoredPool {
     }
 
     fn heartbeats(&self) -> Reply<'_, Vec<(WorkerId, u64)>> {
-        self.handle.read(pool::heartbeats)
+        let known = self.workers.lock().clone().filter(|_| self.handle.store.backend.is_remote());
+        let beats = self.handle.read(move |tx, object| pool::heartbeats(tx, object, known.as_deref()));
+        Box::pin(async {
+            let beats = beats.await?;
+            *self.workers.lock() = Some(beats.iter().map(|(worker, _)| *worker).collect());
+            Ok(beats)
+        })
+    }
+
+    fn catch_up(&self) -> Reply<'_, ()> {
+        self.handle.store.backend.catch_up(CatchUp::Acknowledged(&self.handle.object))
     }
 
     fn has_lost_writes(&self) -> Reply<'_, bool> {

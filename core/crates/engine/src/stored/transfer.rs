@@ -7,6 +7,7 @@ use bytes::Bytes;
 use ponos_base::time;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::store::Table;
+use ponos_store::backend::CatchUp;
 use ponos_store::machine::export::{Cursor, pages};
 use ponos_store::machine::{Command, ImportCommand, StreamCommand, catalog, pool};
 use ponos_store::object::{Kind, Object};
@@ -21,7 +22,7 @@ use crate::{ObjectInfo, ObjectKind, Reply, paged};
 impl Scopes for Store {
     fn begin_export(&self, scope: String) -> Reply<'_, Box<dyn Source + '_>> {
         Box::pin(async move {
-            self.backend.catch_up().await?;
+            self.backend.catch_up(CatchUp::All).await?;
             let objects = objects_in(self, &scope).await?;
             Ok(Box::new(Export { store: self, scope, objects, checksums: BTreeMap::new() })
                 as Box<dyn Source>)

@@ -78,6 +78,17 @@ BEGIN
     END IF;
     DELETE FROM ponos.rows WHERE tbl = -1;
     INSERT INTO ponos.rows VALUES (-1, 0, '', NULL, mark);
-    INSERT INTO ponos.commits VALUES (-1, 0, 0, 0, 0, 0, 0, WHOLE_INBOX) ON CONFLICT DO NOTHING;
+    INSERT INTO ponos.commits SELECT -1, 0, 0, 0, 0, 0, 0, WHOLE_INBOX WHERE NOT EXISTS (SELECT FROM ponos.commits WHERE number = -1);
     INSERT INTO ponos.messages VALUES (-1, 0, '') ON CONFLICT DO NOTHING;
+END $$;
+
+-- Such a load would otherwise only report a duplicate key, and its requests would stay in the inbox.
+CREATE FUNCTION ponos.refuse_load() RETURNS trigger LANGUAGE plpgsql AS_OWNER AS $$
+BEGIN
+    IF EXISTS (SELECT FROM ponos.commits WHERE number = -1) THEN
+        RAISE unique_violation USING
+            MESSAGE = 'the data cannot be restored: a program has already written to the schema SCHEMA_NAME',
+            HINT = 'TRUNCATE all its tables in the transaction that loads the data, or stop all programs first.';
+    END IF;
+    RETURN NEW;
 END $$;

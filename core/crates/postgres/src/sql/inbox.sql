@@ -23,7 +23,7 @@ DECLARE
     ignored text := ponos.add_batch(batch);
 BEGIN
     COMMIT;
-    IF wakes AND NOT ponos.is_locked(BUSY_LOCK) THEN
+    IF wakes AND (get_byte(batch, 1) & UNHURRIED_FLAG = 0 OR ponos.is_awaited(RESULTS_LOCK)) AND NOT ponos.is_locked(BUSY_LOCK) THEN
         ignored := ponos.announce('');
     END IF;
 END $$;
@@ -118,6 +118,10 @@ BEGIN
         RETURN QUERY SELECT * FROM ponos.read_other_requests(unread_request, last_object);
     END IF;
     sort := 'c';
+    numbers := NULL;
+    IF unread_request IS NOT NULL THEN
+        numbers := ARRAY[unread_request, (SELECT r.id FROM ponos.inbox r WHERE r.id >= unread_request ORDER BY r.id DESC LIMIT 1)];
+    END IF;
     note := ponos.run() || ' ' || (ARRAY[snapshot[2]::bigint, unread_batch, unread_request] || string_to_array(snapshot[3], ',')::bigint[])::text;
     data := NULL;
     RETURN NEXT;

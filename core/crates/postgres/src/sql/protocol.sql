@@ -112,6 +112,13 @@ BEGIN
     RETURN NEXT;
 END $$;
 
+-- Has large values of this transaction compressed with lz4, if the server has that. The default takes several times as long.
+CREATE FUNCTION ponos.compress_quickly() RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM set_config('default_toast_compression', 'lz4', true);
+EXCEPTION WHEN invalid_parameter_value THEN NULL;
+END $$;
+
 -- Stores a commit, unless the last one is another than "known". All safety rests on this.
 CREATE FUNCTION ponos.write_commit(
     client_format integer, known bigint, known_token bigint, new_token bigint, next_applier bigint, new_time bigint, new_cursor text,
@@ -180,6 +187,9 @@ BEGIN
                 SELECT r.ctid FROM ponos.rows r
                 WHERE r.tbl = gone.tbl AND r.key = gone.key AND r.rest IS NOT DISTINCT FROM gone.rest
                 ORDER BY r.version DESC LIMIT 1) newest));
+    END IF;
+    IF pg_column_size(new_values) >= LARGE_VALUE_BYTES THEN
+        PERFORM ponos.compress_quickly();
     END IF;
     INSERT INTO ponos.rows SELECT unnest(new_tables), unnest(new_versions), unnest(new_keys), unnest(new_rests), unnest(new_values);
     IF cardinality(channels) > 0 THEN

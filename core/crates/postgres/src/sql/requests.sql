@@ -53,6 +53,8 @@ BEGIN
     WHERE (is_stream AND jsonb_exists(fields, 'codec'))
         -- A package has opened the pool, maybe after the snapshot of this transaction.
         OR (jsonb_exists(fields, 'packed') AND current_setting('transaction_isolation') <> 'read committed')
+        -- With these, the applier creates a pool again that was deleted since.
+        OR jsonb_exists(fields, 'settings')
         OR (SELECT version FROM ponos.rows WHERE tbl = 1 AND key = object ORDER BY version DESC LIMIT 1) IS NOT NULL;
     IF NOT FOUND THEN
         RAISE undefined_object USING
@@ -60,6 +62,8 @@ BEGIN
                 fields ->> 'scope', '"'),
             HINT = CASE WHEN is_stream
                 THEN 'Check its name and scope, or create it by the argument codec.'
+                WHEN jsonb_exists(fields, 'packed')
+                THEN 'It was deleted after this program had opened it, maybe by TRUNCATE or a restore. Open it again.'
                 ELSE 'Check its name and scope. A program creates a pool when it opens it.' END;
     END IF;
     RETURN fields ->> 'id';
@@ -149,6 +153,8 @@ BEGIN
     IF jsonb_typeof(fields) IS DISTINCT FROM 'object' OR NOT jsonb_exists_all(fields, '{operation,scope,name,data}')
         -- As text, which the applier reads: a number such as 1e100000 is small only in binary.
         OR octet_length((fields - 'data')::text) > 65536
+        -- The views trust the fields of a direct request.
+        OR jsonb_exists(fields, 'direct')
     THEN
         PERFORM ponos.refuse('the request must be the parameter of a statement that a package of ponos has made');
     END IF;

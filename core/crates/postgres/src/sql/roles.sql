@@ -44,15 +44,17 @@ BEGIN
         EXECUTE concat('REVOKE CREATE ON SCHEMA SCHEMA_NAME FROM ', grantee, ' CASCADE');
     END LOOP;
     -- They only decode what this role may read anyway.
-    GRANT EXECUTE ON FUNCTION ponos.number_at, ponos.name_end, ponos.text_of, ponos.name_at, ponos.payload_of TO pg_read_all_data;
+    GRANT EXECUTE ON FUNCTION ponos.number_at, ponos.name_end, ponos.text_of, ponos.name_at, ponos.payload_of, ponos.task, ponos.tasks_in
+    TO pg_read_all_data;
 END $$;
 
 CREATE FUNCTION ponos.grant_to(role name, rights text) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     of_producers text[] := '{enqueue,publish,signal,submit,once,once_per_task}';
-    of_readers text[] := '{check_format,poll,long_poll,read_rows,facts,doubtful_skip,number_at,name_end,text_of,name_at,payload_of}';
+    of_readers text[] := '{check_format,poll,long_poll,wait_and_poll,read_rows,waiting_requests,facts,doubtful_skip,task,tasks_in,
+        number_at,name_end,text_of,name_at,payload_of}';
     of_workers text[] := '{submit_batch,submit_batch_with_flags,add_batch,write_commit,store_commit,announce,is_locked,is_awaited,
-        wait_for_replica,retry_refused,discard_refused}';
+        add_direct_requests,submit_direct_requests,settle_insert,wait_for_replica,retry_refused,discard_refused}';
     routines text[] := CASE rights
         WHEN 'producer' THEN of_producers WHEN 'reader' THEN of_readers WHEN 'worker' THEN of_producers || of_readers || of_workers END;
     routine text;

@@ -18,7 +18,7 @@ IF EXISTS (SELECT FROM pg_catalog.pg_publication WHERE puballtables) THEN
     RAISE WARNING 'a publication FOR ALL TABLES gets the tables of ponos: its subscribers stop until they have this schema too';
 END IF;
 
-TABLES_AND_VIEWS
+ALL_TABLES
 -- No format refuses a client with this number.
 ELSIF ponos.check_format(2147483647) >= FORMAT_NUMBER THEN
     RETURN;
@@ -26,6 +26,18 @@ END IF;
 old_routines := ARRAY(SELECT oid FROM pg_catalog.pg_proc WHERE pronamespace = 'SCHEMA_NAME'::regnamespace);
 
 ALL_ROUTINES
+-- The triggers only guard against a wrong restore, so running work does not have to wait long for them.
+DECLARE
+    usual_timeout text := current_setting('lock_timeout');
+BEGIN
+    PERFORM set_config('lock_timeout', '500', true);
+    CREATE OR REPLACE TRIGGER second_mark BEFORE INSERT ON ponos.commits FOR EACH ROW WHEN (NEW.number = -1)
+    EXECUTE FUNCTION ponos.refuse_load();
+    CREATE OR REPLACE TRIGGER loaded_request BEFORE INSERT ON ponos.inbox FOR EACH ROW WHEN (NEW.xid <> pg_current_xact_id()::text::bigint)
+    EXECUTE FUNCTION ponos.refuse_load();
+    PERFORM set_config('lock_timeout', usual_timeout, true);
+EXCEPTION WHEN lock_not_available THEN NULL;
+END;
 -- Default privileges do not count for a new schema. In an older one, roles may rely on them.
 PERFORM ponos.revoke_blanket_rights(ARRAY(SELECT oid FROM pg_catalog.pg_roles WHERE is_new));
 IF is_new THEN
@@ -50,7 +62,10 @@ END LOOP;
 FOR item IN SELECT pair.added, CASE WHEN acl.grantee = 0 THEN 'PUBLIC' ELSE acl.grantee::regrole::text END AS grantee
     FROM (VALUES ('once', 'once_per_task'), ('facts', 'doubtful_skip'), ('write_commit', 'store_commit'), ('write_commit', 'announce'),
         ('write_commit', 'wait_for_replica'), ('write_commit', 'submit_batch_with_flags'), ('write_commit', 'add_batch'), ('write_commit', 'is_locked'),
-        ('write_commit', 'is_awaited'), ('poll', 'long_poll')) pair (model, added), pg_catalog.pg_proc p, aclexplode(p.proacl) acl
+        ('write_commit', 'is_awaited'), ('write_commit', 'add_direct_requests'), ('write_commit', 'submit_direct_requests'),
+        ('write_commit', 'settle_insert'), ('poll', 'waiting_requests'),
+        ('poll', 'long_poll'), ('poll', 'wait_and_poll'), ('poll', 'task'), ('poll', 'tasks_in')) pair (model, added),
+        pg_catalog.pg_proc p, aclexplode(p.proacl) acl
     WHERE p.pronamespace = 'SCHEMA_NAME'::regnamespace AND p.proname = pair.model
 LOOP
     EXECUTE concat('GRANT EXECUTE ON ROUTINE ponos.', item.added, ' TO ', item.grantee);

@@ -73,7 +73,7 @@ CREATE TABLE ponos.refusals (
     reason text NOT NULL
 );
 
--- The markers of once and once_per_task.
+-- The markers of once and once_per_task, and the receipts of direct requests.
 CREATE TABLE ponos.markers (
     expires timestamptz NOT NULL,
     task_id text COLLATE "C" NOT NULL,

@@ -34,39 +34,18 @@ WHERE tbl = 1 AND key >= decode('02', 'hex') AND substr(key, position(decode('00
 CREATE VIEW ponos.requests AS
 SELECT id, fields ->> 'operation' AS operation, fields ->> 'scope' AS scope, fields ->> 'name' AS name, fields ->> 'id' AS task_id,
     fields ->> 'kind' AS kind, coalesce(fields ->> 'tenant', '') AS tenant, created, reason AS refused
-FROM (SELECT id, fields, created, NULL AS reason FROM ponos.inbox UNION ALL SELECT id, fields, created, reason FROM ponos.refusals) request;
+FROM (SELECT id, fields, created, NULL AS reason FROM ponos.inbox WHERE NOT jsonb_exists(fields, 'direct')
+    UNION ALL SELECT id, fields, created, reason FROM ponos.refusals) request;
 
 CREATE VIEW ponos.tasks AS
-SELECT p.scope, p.pool, ponos.text_of(substr(task.key, 2)) AS id, ponos.name_at(task.value, at.kind) AS kind,
-    ponos.name_at(task.value, at_tenant) AS tenant,
-    CASE WHEN get_byte(task.value, at_priority::integer + 7) > 0 THEN ponos.name_at(task.value, at_priority + 8) END AS key,
-    CASE letter
-        WHEN 'd' THEN 'delayed' WHEN 'y' THEN 'retrying' WHEN 'w' THEN 'waiting' WHEN 'u' THEN 'running' WHEN 'a' THEN 'running'
-        WHEN 'p' THEN 'parked' WHEN 'o' THEN 'done' WHEN 'c' THEN 'cancelled' WHEN 'x' THEN 'dead' ELSE 'queued' END AS state,
-    get_byte(task.value, at_priority::integer) AS priority,
-    ponos.number_at(task.value, 53, 4) AS attempts,
-    to_timestamp(ponos.number_at(task.value, 9, 8) / 1000 / 1e3) AS created,
-    CASE WHEN letter IN ('d', 'y') THEN to_timestamp(least(ponos.number_at(task.value, 1, 8), 253402300799000) / 1e3) END AS due,
-    CASE WHEN letter IN ('o', 'c', 'x', 'p') THEN to_timestamp(ponos.number_at(task.value, 1, 8) / 1000 / 1e3) END AS ended,
-    coalesce(
-        (SELECT ponos.text_of(value) FROM ponos.rows WHERE tbl = p.records AND key = 'q'::bytea || substr(task.value, 10, 8)
-            || int2send((length(task.key) - 1)::smallint) || substr(task.key, 2) || 'e'::bytea),
-        (ARRAY['workers died under it', 'its time was over', 'a task that it waited for was cancelled or dropped'])
-            [get_byte(task.value, 73)]) AS error,
-    (SELECT ponos.payload_of(value) FROM ponos.rows
-        WHERE letter <> 'o' AND tbl = p.records AND key = 'b'::bytea || substr(task.key, 2)) AS payload,
-    (SELECT value FROM ponos.rows WHERE letter = 'o' AND tbl = p.records AND key = 'b'::bytea || substr(task.key, 2)) AS result
+SELECT TASK_COLUMNS
 FROM ponos.pool_tables p,
     -- OFFSET keeps the planner from decoding rows of other tables before it has compared their keys.
     LATERAL (SELECT key, value, chr(get_byte(value, 0)) AS letter FROM ponos.rows
         WHERE tbl = p.records AND key >= 'j' AND key < 'j~' OFFSET 0) task,
-    LATERAL (SELECT ponos.name_end(task.value, 81) + 4 AS kind OFFSET 0) at,
-    LATERAL (SELECT ponos.name_end(task.value, at.kind) + 4 AS at_tenant OFFSET 0) tenant,
-    LATERAL (SELECT ponos.name_end(task.value, at_tenant) AS at_priority OFFSET 0) priority
+    TASK_OFFSETS
 UNION ALL
-SELECT scope, name, task_id, kind, tenant, NULL, CASE WHEN refused IS NULL THEN 'submitted' ELSE 'refused' END, NULL, 0, created, NULL, NULL,
-    refused, NULL, NULL
-FROM ponos.requests WHERE operation = 'enqueue';
+SELECT REQUEST_COLUMNS FROM REQUESTED_TASKS;
 
 -- From the tallies, so its cost does not depend on the number of tasks.
 CREATE VIEW ponos.counts AS
@@ -82,6 +61,5 @@ SELECT scope, pool, kind, state, sum(tasks)::bigint AS tasks FROM (
     FROM ponos.pool_tables p,
         LATERAL (SELECT key, value FROM ponos.rows WHERE tbl = p.accounts AND key >= 'v' AND key < 'w' OFFSET 0) account
     UNION ALL
-    SELECT scope, name, kind, CASE WHEN refused IS NULL THEN 'submitted' ELSE 'refused' END, 1
-    FROM ponos.requests WHERE operation = 'enqueue'
+    SELECT fields ->> 'scope', fields ->> 'name', fields ->> 'kind', state, 1 FROM REQUESTED_TASKS
 ) part GROUP BY scope, pool, kind, state;

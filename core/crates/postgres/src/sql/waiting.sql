@@ -21,26 +21,37 @@ CREATE FUNCTION ponos.can_wait(token bigint, age bigint) RETURNS boolean LANGUAG
 RETURN age < VACANT_MS AND current_setting('transaction_isolation') = 'read committed'
     AND ponos.is_locked(GATE_LOCKS, token::bit(32)::integer);
 
--- Polls as soon as there is a message for the client, or after a short time.
-CREATE FUNCTION ponos.long_poll(known bigint, known_token bigint, client bigint, channels bigint[], patience bigint)
-RETURNS TABLE (sort "char", numbers bigint[], note text, data bytea)
-LANGUAGE plpgsql AS_OWNER BY_KEYS SET lock_timeout = LONG_POLL_MS AS $$
+-- Polls as soon as there is a message for the client, or after so many milliseconds.
+CREATE FUNCTION ponos.wait_and_poll(known bigint, known_token bigint, client bigint, channels bigint[], patience bigint, longest bigint)
+RETURNS TABLE (sort "char", numbers bigint[], note text, data bytea) LANGUAGE plpgsql AS_OWNER IMPATIENT BY_KEYS AS $$
 DECLARE
     began bigint := ponos.clock();
     searched bigint := known;
+    remaining bigint;
     head record;
+    ignored text;
 BEGIN
     BEGIN
-        WHILE abs(ponos.clock() - began) < LONG_POLL_MS LOOP
+        LOOP
+            remaining := least(longest, 1000) - abs(ponos.clock() - began);
+            EXIT WHEN remaining <= 0;
             SELECT c.number, c.token, c.applier, c.stored_time,
                 EXISTS (SELECT FROM ponos.messages m WHERE m.number > greatest(searched, c.oldest_kept - 1) AND m.channel = ANY (channels))
                     AS has_message
             INTO head FROM ponos.commits c ORDER BY c.number DESC LIMIT 1;
             EXIT WHEN NOT FOUND OR head.has_message OR head.applier = client OR NOT ponos.can_wait(head.token, abs(began - head.stored_time));
             searched := head.number;
-            PERFORM pg_advisory_xact_lock_shared(GATE_LOCKS, head.token::bit(32)::integer);
+            ignored := set_config('lock_timeout', remaining::text, true);
+            ignored := pg_advisory_xact_lock_shared(GATE_LOCKS, head.token::bit(32)::integer);
         END LOOP;
     EXCEPTION WHEN lock_not_available THEN NULL;
     END;
     RETURN QUERY SELECT * FROM ponos.poll(known, known_token, client, channels, patience);
+END $$;
+
+-- For release 0.4.0.
+CREATE FUNCTION ponos.long_poll(known bigint, known_token bigint, client bigint, channels bigint[], patience bigint)
+RETURNS TABLE (sort "char", numbers bigint[], note text, data bytea) LANGUAGE plpgsql AS_OWNER AS $$
+BEGIN
+    RETURN QUERY SELECT * FROM ponos.wait_and_poll(known, known_token, client, channels, patience, 50);
 END $$;

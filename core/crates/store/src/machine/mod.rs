@@ -10,6 +10,7 @@ pub mod alarms;
 pub mod catalog;
 mod changes;
 mod command;
+pub mod direct;
 mod entries;
 pub mod export;
 pub mod group;

@@ -1,9 +1,11 @@
 //! A pool in the store. Its rules are the [machine of pools](ponos_pool_model::pool::machine).
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 use ponos_model::error::Result;
 use ponos_pool_model::pool::command::{Add, Command, Reply};
-use ponos_pool_model::pool::keys::Key;
+use ponos_pool_model::pool::keys::{self, Key};
 use ponos_pool_model::pool::store::{Store, Table};
 use ponos_pool_model::pool::{WorkerId, machine};
 
@@ -175,7 +177,22 @@ pub fn count(tx: &Transaction<'_>, object: &Object, range: Range<'_>) -> Result<
 }
 
 /// The heartbeats of all workers.
-pub fn heartbeats(tx: &Transaction<'_>, object: &Object) -> Result<Vec<(WorkerId, u64)>> {
-    let rows = tx.with_prefix(or_empty(tx, object)?.tables[HEARTBEATS], &[]);
-    Ok(rows.iter().filter_map(|(worker, beat)| u64_at(worker, 0).zip(u64_at(beat, 0))).collect())
+///
+/// With the workers of an earlier read, it reads those and the members by their keys. A scan would pass each old version of a heartbeat
+/// that a server still keeps. Only an import stores a heartbeat without a member.
+pub fn heartbeats(
+    tx: &Transaction<'_>,
+    object: &Object,
+    known: Option<&[WorkerId]>,
+) -> Result<Vec<(WorkerId, u64)>> {
+    let tables = or_empty(tx, object)?.tables;
+    let Some(known) = known else {
+        let rows = tx.with_prefix(tables[HEARTBEATS], &[]);
+        return Ok(rows.iter().filter_map(|(worker, beat)| u64_at(worker, 0).zip(u64_at(beat, 0))).collect());
+    };
+    let members = entries(tx, tables[INDEX], Range::since(keys::MEMBERS), keys::MEMBERS, usize::MAX);
+    let members = members.iter().map(|entry| keys::split(keys::MEMBERS, entry).0);
+    let workers: BTreeSet<_> = known.iter().copied().chain(members).collect();
+    let beat_of = |worker: WorkerId| u64_at(&tx.get(tables[HEARTBEATS], &worker.to_be_bytes())?, 0);
+    Ok(workers.into_iter().filter_map(|worker| Some((worker, beat_of(worker)?))).collect())
 }

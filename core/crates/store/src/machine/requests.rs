@@ -1,13 +1,15 @@
-//! The requests that users commit in transactions of their own: a task, an event or a signal.
+//! The requests that users commit in transactions of their own: a task, an event or a signal. Clients store [some tasks](super::direct) so too.
 //!
 //! Nobody waits for an answer, so nothing is refused for lack of room. A request is text and bytes, so that SQL can make one.
 //! It can do no more than these three things, whatever its sender has written.
 
 use std::collections::BTreeMap;
 use std::str::FromStr;
+use std::time::Duration;
 
 use bytes::Bytes;
 use ponos_model::error::{Error, Result, quoted};
+use ponos_model::handler::lease;
 use ponos_model::op_id::OpId;
 use ponos_model::parts::Part;
 use ponos_model::policy::Policy;
@@ -16,21 +18,21 @@ use ponos_model::stream::log::{Item, KEEP_ALL, Retention, WhenBehind};
 use ponos_model::stream::record::{Draft, MAX_HEADER, MAX_HEADERS, MAX_KEY, Record};
 use ponos_model::stream::topic;
 use ponos_model::{format, name, parts};
-use ponos_pool_model::pool::command::{Add, Command, Reply, Signal};
+use ponos_pool_model::pool::command::{Add, Command, Open, Reply, Signal};
 use ponos_pool_model::pool::parts::Directory;
 use ponos_pool_model::pool::records::{OWN_ID, Routing, Settings, Spec};
 use ponos_pool_model::pool::retry::Retry;
 use ponos_pool_model::pool::store::Table;
 use ponos_pool_model::pool::task::{Options, Taken, Template, Unique, While, is_id};
 use ponos_pool_model::pool::wire::Wire;
-use ponos_pool_model::pool::worker::assign::slot_of;
+use ponos_pool_model::pool::worker::assign::{check_slots, slot_of};
 use ponos_pool_model::pool::{NEVER, keys};
 
 use super::log::Stream;
 use super::{pool, publish};
 use crate::notice::Notice;
 use crate::object::{Kind, Object};
-use crate::rows::{Buffer, Snapshot};
+use crate::rows::{self, Buffer, Range, Snapshot, Visitor};
 use crate::transaction::{Moment, Transaction};
 
 /// With what the name of a field begins that is a header.
@@ -50,7 +52,7 @@ impl Request {
         Self { data, ..Self::default() }.with("operation", operation).with("scope", scope).with("name", name)
     }
 
-    fn with(mut self, field: &str, value: impl ToString) -> Self {
+    pub(super) fn with(mut self, field: &str, value: impl ToString) -> Self {
         self.fields.insert(field.to_owned(), value.to_string());
         self
     }
@@ -62,6 +64,22 @@ impl Request {
         let id = add.tasks.first().map_or("", |(id, _)| id);
         let request = Self::new("enqueue", scope, pool, add.encode()).with("packed", 1);
         request.with("id", id).with("kind", spec.kind).with("tenant", spec.tenant)
+    }
+
+    /// The same enqueue, which creates its pool with these settings if that is gone, as every other call of an open pool does.
+    #[must_use]
+    pub fn reopening(self, Settings { slots, lease, codec }: &Settings) -> Self {
+        self.with("settings", format!("{slots} {lease} {codec}"))
+    }
+
+    fn settings(&self) -> Result<Settings> {
+        let mut words = self.text("settings").splitn(3, ' ');
+        let mut parse = || Some((words.next()?.parse().ok()?, words.next()?.parse().ok()?, words.next()?));
+        let (slots, lease, codec) = parse().ok_or_else(unreadable)?;
+        check_slots(slots)?;
+        lease::check(Duration::from_millis(lease))?;
+        name::check_codec(codec)?;
+        Ok(Settings { slots, lease, codec: codec.into() })
     }
 
     /// Publishes one event.
@@ -152,6 +170,16 @@ impl Request {
     }
 }
 
+/// The [key](Request::object_key) that the requests for this pool or part have. They name the whole pool.
+#[must_use]
+pub fn key_of_pool(pool: &Object) -> Bytes {
+    Bytes::copy_from_slice(Object::new(scope_of_whole(pool), Kind::Pool, pool.name(), "").key())
+}
+
+pub(super) fn scope_of_whole(pool: &Object) -> &str {
+    Part::of_scope(pool.scope()).map_or_else(|| pool.scope(), |(owner, _)| owner)
+}
+
 /// Applies a request, as [`apply`](super::apply) does with a command. No other request has its `number`.
 ///
 /// # Errors
@@ -173,6 +201,41 @@ pub fn apply(
     Transaction::run(base, buffer, moment, rule).map(|((), notices)| notices)
 }
 
+/// Runs a query on the rows that these requests would leave. A client that may not write sees their tasks in this way.
+///
+/// # Errors
+/// Those of the query.
+pub fn preview<T>(
+    base: &dyn Snapshot,
+    moment: Moment,
+    requests: &[(u64, Request)],
+    query: impl FnOnce(&dyn Snapshot) -> Result<T>,
+) -> Result<T> {
+    let mut buffer = Buffer::default();
+    for (number, request) in requests {
+        drop(apply(Some(base), &mut buffer, moment, *number, request));
+    }
+    Transaction::run(Some(base), &mut buffer, moment, |tx| query(&Overlay(tx))).map(|(found, _)| found)
+}
+
+/// A snapshot with buffered writes on top. Its transaction notes the reads that fail.
+struct Overlay<'t, 'a>(&'t Transaction<'a>);
+
+impl Snapshot for Overlay<'_, '_> {
+    fn get(&self, table: rows::Table, key: &[u8]) -> Result<Option<Bytes>> {
+        Ok(self.0.get(table, key))
+    }
+
+    fn scan(&self, table: rows::Table, range: Range<'_>, visit: Visitor<'_>) -> Result<()> {
+        self.0.scan(table, range, visit);
+        Ok(())
+    }
+
+    fn count(&self, table: rows::Table, range: Range<'_>) -> Result<usize> {
+        Ok(self.0.count(table, range))
+    }
+}
+
 fn unreadable() -> Error {
     Error::invalid("the request is damaged, or of a later release: upgrade ponos, and retry it")
 }
@@ -191,6 +254,9 @@ fn enqueue(tx: &mut Transaction<'_>, request: &Request) -> Result<()> {
     };
     if !is_one_task(&add) {
         return Err(unreadable());
+    }
+    if request.has("settings") && pool::Pool::find(tx, &object)?.is_none() {
+        pool::apply(tx, &object, &Command::Open(Open { migrating: false, settings: request.settings()? }))?;
     }
     let object = match directory(tx, &object)? {
         Some(directory) => {

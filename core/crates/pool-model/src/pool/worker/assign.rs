@@ -11,12 +11,24 @@
 use std::cmp::Ordering;
 use std::ops::Range;
 
+use ponos_model::error::{Error, Result};
 use ponos_model::hash::{mix, stable};
 
 use crate::pool::{SlotId, WorkerId};
 
 /// How many slots a group of workers has if nobody says: fixed for the life of a pool.
 pub const SLOTS: SlotId = 1_024;
+
+/// Checks the option `slots`.
+///
+/// # Errors
+/// `Invalid` if it is out of its limits.
+pub fn check_slots(slots: SlotId) -> Result<()> {
+    if !slots.is_power_of_two() || slots > 1 << 16 {
+        return Err(Error::invalid(format!("slots={slots} must be a power of two up to 65536")));
+    }
+    Ok(())
+}
 
 /// How much more than its share a node may get, in quarters.
 const BOUND: u64 = 5;
