@@ -1,12 +1,12 @@
 //! Tasks, grouped by their errors.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_model::map::value::Deadline;
-use ponos_pool_model::pool::inspect::error_pattern::error_pattern;
+use ponos_pool_model::pool::inspect::error_pattern::{error_pattern, only_without_cause, without_cause};
 use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::{State, Task};
 use ponos_pool_model::pool::wire::Wire;
@@ -25,7 +25,7 @@ pub struct ErrorGroup {
     pub kind: String,
     /// Their state.
     pub state: TaskState,
-    /// The first line of their errors, with "…" for numbers, ids and addresses. A filter takes it as `error_pattern`.
+    /// The first line of their errors and its cause, with "…" for what varies. A filter takes it as `error_pattern`.
     pub error_pattern: String,
     /// The number of these tasks.
     pub tasks: u64,
@@ -56,6 +56,31 @@ impl Groups {
             group.latest_task = task.id.to_string();
         }
     }
+}
+
+/// A filter takes a pattern without a cause for all causes. So beside groups with one, a group gets a pattern that finds only
+/// its own tasks. A part of a pool may have done that already, so two groups can become one.
+fn told_apart(groups: Vec<ErrorGroup>) -> Vec<ErrorGroup> {
+    let likeness =
+        |group: &ErrorGroup, pattern: &str| (group.kind.clone(), group.state.as_str(), pattern.to_owned());
+    let with_cause = groups.iter().filter(|group| without_cause(&group.error_pattern) != group.error_pattern);
+    let ambiguous: BTreeSet<_> =
+        with_cause.map(|group| likeness(group, without_cause(&group.error_pattern))).collect();
+    let mut apart = BTreeMap::<_, ErrorGroup>::new();
+    for mut group in groups {
+        if ambiguous.contains(&likeness(&group, &group.error_pattern)) {
+            group.error_pattern = only_without_cause(&group.error_pattern);
+        }
+        let key = likeness(&group, &group.error_pattern);
+        if let Some(other) = apart.remove(&key) {
+            let tasks = group.tasks + other.tasks;
+            group = ErrorGroup { tasks, ..if other.latest > group.latest { other } else { group } };
+        }
+        apart.insert(key, group);
+    }
+    let mut groups: Vec<ErrorGroup> = apart.into_values().collect();
+    groups.sort_by_key(|group| Reverse(group.tasks));
+    groups
 }
 
 impl Shared {
@@ -94,11 +119,9 @@ impl Pool {
                 }
             }
             self.add_failing_steps(&scan.filter, &mut groups).await?;
-            let mut groups: Vec<ErrorGroup> = groups.0.into_values().collect();
-            groups.sort_by_key(|group| Reverse(group.tasks));
-            Ok(groups)
+            Ok(groups.0.into_values().collect())
         };
-        groups.await.map_err(|error: Error| error.at("pool.error_groups", self.name()))
+        groups.await.map(told_apart).map_err(|error: Error| error.at("pool.error_groups", self.name()))
     }
 
     /// These tasks have an index of their own, because they are few among those that wait.

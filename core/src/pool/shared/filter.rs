@@ -2,7 +2,7 @@
 
 use ponos_macros::boxed;
 use ponos_model::error::Result;
-use ponos_pool_model::pool::inspect::error_pattern::error_pattern;
+use ponos_pool_model::pool::inspect::error_pattern::has_pattern;
 use ponos_pool_model::pool::keys;
 use ponos_pool_model::pool::records::{State, Task};
 use ponos_pool_model::pool::task::{Options, is_shadow};
@@ -147,10 +147,8 @@ impl TaskFilter {
             let mut lines = error.trim_start().lines().filter(|line| !is_frame(line));
             lines.any(|line| line.to_lowercase().contains(&wanted))
         };
-        // People type the placeholder as three dots.
-        let has_pattern =
-            |typed: &String| typed.replace("...", "…") == error_pattern(error).replace("...", "…");
-        self.error.as_ref().is_none_or(has_text) && self.error_pattern.as_ref().is_none_or(has_pattern)
+        self.error.as_ref().is_none_or(has_text)
+            && self.error_pattern.as_ref().is_none_or(|pattern| has_pattern(error, pattern))
     }
 
     pub(crate) fn matches_id(&self, id: &str) -> bool {

@@ -1,16 +1,91 @@
 //! The pattern of an error: what the errors of many tasks have in common when they have one cause.
 
-/// The most characters of a pattern.
-const LONGEST: usize = 200;
+mod causes;
+mod places;
+#[cfg(test)]
+mod tests;
+
+use self::causes::{headline, innermost, without_checkpoints};
+use self::places::without_places;
+
+const MAX_LINE_CHARS: usize = 200;
 
 /// Stands for a part that differs from task to task.
 const PLACEHOLDER: char = '…';
 
-/// The first line of an error, with a placeholder for each word that has a digit or is an address. A status code
-/// stays, because it tells causes apart.
+/// Stands between the pattern of an error's first line and that of its cause.
+const CAUSED_BY: &str = "; caused by ";
+
+/// Ends a pattern that means only the errors without a cause.
+const WITHOUT_CAUSE: &str = "; no cause given";
+
+/// The first line of an error, and its innermost cause unless that line quotes it. Both have a placeholder for each path,
+/// address and word with a digit. A status code stays, because it tells causes apart.
 #[must_use]
 pub fn error_pattern(error: &str) -> String {
-    let line = root_cause(headline(error));
+    let line = without_checkpoints(headline(error));
+    let first = line_pattern(line);
+    match innermost(error).map(without_checkpoints).filter(|cause| !quotes(line, cause)) {
+        Some(cause) => format!("{first}{CAUSED_BY}{}", line_pattern(&without_quoted_words(cause))),
+        None => first,
+    }
+}
+
+/// Whether a filter with this pattern means this error. A pattern without a cause means its first line with any cause, and
+/// may have its paths and hosts: programs have stored such patterns of release 0.4.0.
+#[must_use]
+pub fn has_pattern(error: &str, typed: &str) -> bool {
+    // People type the placeholder as three dots.
+    let is = |typed: &str, pattern: &str| typed.replace("...", "…") == pattern.replace("...", "…");
+    let pattern = error_pattern(error);
+    if let Some(first_line) = typed.strip_suffix(WITHOUT_CAUSE) {
+        return is(first_line, &pattern);
+    }
+    let with_places: String =
+        without_numbers(without_checkpoints(headline(error))).chars().take(MAX_LINE_CHARS).collect();
+    is(typed, &pattern) || is(typed, without_cause(&pattern)) || is(typed, with_places.trim_end())
+}
+
+/// The part of a pattern that stands for the first line.
+#[must_use]
+pub fn without_cause(pattern: &str) -> &str {
+    pattern.split_once(CAUSED_BY).map_or(pattern, |(first_line, _)| first_line)
+}
+
+/// The pattern of the errors that have this first line and no cause.
+#[must_use]
+pub fn only_without_cause(first_line: &str) -> String {
+    format!("{first_line}{WITHOUT_CAUSE}")
+}
+
+/// A long line loses its middle: Go and Python's `requests` name the cause at the end.
+fn line_pattern(line: &str) -> String {
+    let pattern = without_numbers(&without_places(line));
+    let letters: Vec<char> = pattern.trim_end().chars().collect();
+    if letters.len() <= MAX_LINE_CHARS {
+        return letters.into_iter().collect();
+    }
+    let (start, end) = (&letters[..MAX_LINE_CHARS / 2 - 1], &letters[letters.len() - MAX_LINE_CHARS / 2..]);
+    start.iter().chain(&[PLACEHOLDER]).chain(end).collect()
+}
+
+/// Whether a line has the message of a cause in it, as a wrapper's often does.
+fn quotes(line: &str, cause: &str) -> bool {
+    let message = cause.split_once(": ").map_or(cause, |(_, message)| message).trim();
+    line.contains(if message.is_empty() { cause } else { message })
+}
+
+/// Python counts any exception that was being handled as a cause, such as a `KeyError` with a user's name.
+fn without_quoted_words(cause: &str) -> String {
+    let is_value = |part: &str| !part.is_empty() && !part.contains(' ');
+    let parts: Vec<&str> = cause.split('\'').collect();
+    let is_quoted = |at: usize| at % 2 == 1 && at + 1 < parts.len();
+    let shown =
+        parts.iter().enumerate().map(|(at, &part)| if is_quoted(at) && is_value(part) { "…" } else { part });
+    shown.collect::<Vec<_>>().join("'")
+}
+
+fn without_numbers(line: &str) -> String {
     let is_in_word = |letter: char| letter.is_alphanumeric() || "-_.@/".contains(letter);
     let mut pattern = String::new();
     for piece in line.split_inclusive(|letter| !is_in_word(letter)) {
@@ -22,27 +97,7 @@ pub fn error_pattern(error: &str) -> String {
             pattern.push_str(piece);
         }
     }
-    pattern.chars().take(LONGEST).collect::<String>().trim_end().to_owned()
-}
-
-/// The first line; of a group of Python's exceptions, that of its first member.
-fn headline(error: &str) -> &str {
-    let first = error.trim_start().lines().next().unwrap_or_default();
-    if !first.contains("ExceptionGroup") {
-        return first;
-    }
-    error.lines().find_map(|line| line.strip_prefix("with ")).unwrap_or(first)
-}
-
-/// The error of a step or a child without what its parents have put around it, so that all of them are in one group.
-fn root_cause(mut line: &str) -> &str {
-    while let Some((_, named)) = line.split_once("the checkpoint \"")
-        && let Some((_, failure)) = named.split_once("\" has failed")
-        && let Some((_, cause)) = failure.split_once(" with: ")
-    {
-        line = cause;
-    }
-    line
+    pattern
 }
 
 fn varies(word: &str) -> bool {
@@ -50,30 +105,12 @@ fn varies(word: &str) -> bool {
 }
 
 fn is_status(word: &str, before: &str) -> bool {
-    let before = before.trim_end_matches([' ', ':', '=', '(']).to_lowercase();
-    let is_announced = ["http", "status", "code", "error", "errno"].iter().any(|name| before.ends_with(name));
-    is_announced && word.len() <= 3
+    let before = before.trim_end_matches([' ', ':', '=', '(']);
+    word.len() <= 3 && ends_with_any(before, &["http", "status", "code", "error", "errno"])
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn ids_and_addresses_do_not_split_a_group_but_causes_do() {
-        for (error, pattern) in [
-            ("OSError: order 503 timed out after 2.5s.\n  at send", "OSError: order … timed out after …."),
-            ("no mailbox 'ann@example.com' (7f3a-9c)", "no mailbox '…' (…)"),
-            ("HTTP 503 from /orders/17", "HTTP 503 from …"),
-            ("KeyError: 'größe'", "KeyError: 'größe'"),
-            (
-                "ConflictError: the checkpoint \"pay\" has failed: its task \"t.x\" was given up with: OSError: down",
-                "OSError: down",
-            ),
-            ("", ""),
-        ] {
-            assert_eq!(error_pattern(error), pattern);
-            assert_eq!(error_pattern(pattern), pattern);
-        }
-    }
+/// In upper or lower case.
+fn ends_with_any(text: &str, endings: &[&str]) -> bool {
+    let last_bytes = |count: usize| &text.as_bytes()[text.len().saturating_sub(count)..];
+    endings.iter().any(|ending| last_bytes(ending.len()).eq_ignore_ascii_case(ending.as_bytes()))
 }
