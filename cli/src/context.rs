@@ -8,15 +8,15 @@ use serde_json::Value;
 use tokio::sync::OnceCell;
 
 use crate::failure::{Failure, Outcome};
-use crate::spelling;
 use crate::terminal::confirm::Confirm;
 use crate::terminal::{self, escape, table};
+use crate::{environment, spelling};
 
 #[derive(clap::Args)]
 #[command(next_help_heading = "Options of all commands")]
 pub(crate) struct Context {
     /// The server or the SQLite file, as your programs open it
-    #[arg(long, global = true, env = "PONOS_URL", hide_env_values = true)]
+    #[arg(long, global = true, env = "PONOS_URL", hide_env_values = true, value_parser = environment::url)]
     url: Option<String>,
     /// The scope of the map, stream or pool, if several scopes have its name
     #[arg(long, global = true)]

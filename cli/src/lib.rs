@@ -10,6 +10,7 @@ mod command;
 mod context;
 mod dashboard;
 mod doctor;
+mod environment;
 mod exporter;
 mod failure;
 mod http;

@@ -3,27 +3,33 @@
 use ponos::{Error, Result};
 use ring::hmac;
 
+use crate::environment;
+
 const SHORTEST: usize = 8;
 
 pub(crate) struct Password {
     key: Box<hmac::Key>,
-    tag: hmac::Tag,
+    /// One for each form of the password.
+    tags: Vec<hmac::Tag>,
 }
 
 impl Password {
     /// `server` names the server in an error.
     pub(crate) fn new(text: &str, server: &str) -> Result<Self> {
-        if text.chars().count() < SHORTEST {
+        let mut forms = environment::forms(text);
+        forms.retain(|form| form.chars().count() >= SHORTEST);
+        if forms.is_empty() {
             return Err(Error::invalid(format!(
                 "the password of {server} needs {SHORTEST} characters or more"
             )));
         }
         let key = hmac::Key::generate(hmac::HMAC_SHA256, &ring::rand::SystemRandom::new())
             .map_err(|_| Error::internal("the system gives no random numbers"))?;
-        Ok(Self { tag: hmac::sign(&key, text.as_bytes()), key: Box::new(key) })
+        let tags = forms.iter().map(|form| hmac::sign(&key, form.as_bytes())).collect();
+        Ok(Self { key: Box::new(key), tags })
     }
 
     pub(crate) fn matches(&self, guess: &[u8]) -> bool {
-        hmac::verify(&self.key, guess, self.tag.as_ref()).is_ok()
+        self.tags.iter().any(|tag| hmac::verify(&self.key, guess, tag.as_ref()).is_ok())
     }
 }

@@ -32,7 +32,7 @@ pub(crate) struct Dashboard {
     #[arg(long, value_name = "HOST")]
     proxy_host: Option<String>,
     /// A ring to show beside the server. For a ring alone, give it as --url
-    #[arg(long, value_name = "URL", env = "PONOS_RING", hide_env_values = true)]
+    #[arg(long, value_name = "URL", env = "PONOS_RING", hide_env_values = true, value_parser = crate::environment::url)]
     ring: Option<String>,
 }
 

@@ -17,7 +17,7 @@ use crate::times;
 )]
 pub(crate) struct Serve {
     /// This peer, such as 'ring://10.0.0.5:7400/shop?peers=k8s:app=shop' [default: --url]
-    #[arg(value_name = "URL")]
+    #[arg(value_name = "URL", value_parser = crate::environment::url)]
     peer: Option<String>,
     #[command(flatten)]
     options: Options,

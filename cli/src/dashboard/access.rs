@@ -8,6 +8,7 @@ use hyper::HeaderMap;
 use ponos::{Error, Result};
 
 use super::options::DashboardOptions;
+use crate::environment;
 use crate::http::{header, host_name, is_loopback};
 use crate::password::Password;
 
@@ -21,10 +22,14 @@ pub(super) enum Access {
 impl Access {
     pub(super) fn new(options: &DashboardOptions, address: SocketAddr) -> Result<Self> {
         match &options.password {
-            Some(password) => Ok(Self::Login {
-                user: options.user.clone(),
-                password: Password::new(password, "a dashboard")?,
-            }),
+            Some(password) => {
+                // No browser can send a line end, so the password has to be long enough without it.
+                Password::new(password.trim_end_matches(['\r', '\n']), "a dashboard")?;
+                Ok(Self::Login {
+                    user: options.user.clone(),
+                    password: Password::new(password, "a dashboard")?,
+                })
+            }
             None if options.user.is_some() => Err(Error::invalid("the user of a dashboard needs a password")),
             None if address.ip().is_loopback() => Ok(Self::Local { proxy_host: options.proxy_host.clone() }),
             None => Err(Error::invalid(format!(
@@ -36,7 +41,8 @@ impl Access {
     pub(super) fn admits(&self, headers: &HeaderMap) -> bool {
         match self {
             Self::Login { user, password } => credentials(headers).is_some_and(|(name, guess)| {
-                password.matches(guess.as_bytes()) && user.as_ref().is_none_or(|user| *user == name)
+                let is_user = user.as_ref().is_none_or(|user| environment::forms(user).contains(&&*name));
+                password.matches(guess.as_bytes()) && is_user
             }),
             Self::Local { proxy_host } => header(headers, "host").and_then(host_name).is_some_and(|host| {
                 is_loopback(&host) || proxy_host.as_deref().and_then(host_name) == Some(host)

@@ -17,7 +17,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ponos::Result;
-use ponos::ring::Ring;
 use ponos_macros::boxed;
 use tokio::task::JoinSet;
 
@@ -55,7 +54,7 @@ impl Sidecar {
                 Server::start(address, move |request| probes.clone().answer(request), pending()).await?;
             addresses.insert("probes", server.address.to_string());
         }
-        let ring = Ring::join_with(url, options.join()).await?;
+        let ring = options.join(url).await?;
         addresses.insert("peer", ring.address().to_owned());
         let started = async {
             let services = Arc::new(Services::open(ring.clone(), options, password).await?);

@@ -2,7 +2,11 @@
 
 use std::num::NonZeroUsize;
 
-use ponos::ring::JoinOptions;
+use ponos::ring::{JoinOptions, Ring};
+use ponos::{ErrorKind, Result};
+use ponos_macros::boxed;
+
+use crate::environment::cleaned;
 
 /// In place of an address: the port is not opened.
 pub(super) const OFF: &str = "off";
@@ -45,11 +49,41 @@ pub(crate) struct Options {
 }
 
 impl Options {
-    pub(super) fn join(&self) -> JoinOptions {
-        let mut join = JoinOptions::default();
-        join.secret.clone_from(&self.secret);
-        join.old_secret.clone_from(&self.old_secret);
-        join.registry_password.clone_from(&self.registry_password);
-        join
+    /// A registry takes one password, and may know it with its line end. So the cleaned one is only the second try.
+    #[boxed]
+    pub(super) async fn join(&self, url: &str) -> Result<Ring> {
+        let mut options = JoinOptions::default();
+        (options.secret, options.old_secret) = self.secrets(url);
+        options.registry_password.clone_from(&self.registry_password);
+        let joined = Ring::join_with(url, options.clone()).await;
+        options.registry_password = self.registry_password.as_deref().map(|given| cleaned(given).to_owned());
+        match joined {
+            Err(refusal)
+                if refusal.kind() == ErrorKind::Invalid
+                    && options.registry_password != self.registry_password =>
+            {
+                Ring::join_with(url, options).await.map_err(|_| refusal)
+            }
+            joined => joined,
+        }
+    }
+
+    /// The secret and the old one. Programs and earlier releases keep the line end of a secret, so a sidecar has that form
+    /// as its old secret. A peer has at most two: during a change of the secret, both stay as they were given.
+    fn secrets(&self, url: &str) -> (Option<String>, Option<String>) {
+        let old_secret = self.old_secret.clone().filter(|old| !cleaned(old).is_empty());
+        let Some(given) = self.secret.as_deref() else { return (None, old_secret) };
+        // An empty secret would let everyone in.
+        if cleaned(given) == given || cleaned(given).is_empty() {
+            return (Some(given.to_owned()), old_secret);
+        }
+        if old_secret.is_some() || url.contains("old_secret=") {
+            tracing::warn!(
+                target: "ponos::sidecar",
+                "beside an old secret, the line end, spaces or quotes of PONOS_SECRET count: give all peers the same form"
+            );
+            return (Some(given.to_owned()), old_secret);
+        }
+        (Some(cleaned(given).to_owned()), Some(given.to_owned()))
     }
 }

@@ -7,6 +7,7 @@ mod dashboard;
 mod data;
 mod doctor;
 mod durable;
+mod environment;
 mod extent;
 mod frame;
 mod groups;

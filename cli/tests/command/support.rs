@@ -74,13 +74,7 @@ impl Site {
 
     /// Starts a command that goes on until it is dropped.
     pub(crate) fn spawn(&self, line: &str) -> Running {
-        let (reader, writer) = std::io::pipe().unwrap();
-        let mut command = command(&self.server.url(), line);
-        let child = command.stdout(writer.try_clone().unwrap()).stderr(writer).spawn().unwrap();
-        let (sender, lines) = sync_channel(1_000);
-        let mut output = BufReader::new(reader).lines().map_while(Result::ok);
-        std::thread::spawn(move || output.try_for_each(|line| sender.send(line)));
-        Running { child, lines }
+        Running::start(&mut command(&self.server.url(), line))
     }
 }
 
@@ -90,6 +84,15 @@ pub(crate) struct Running {
 }
 
 impl Running {
+    pub(crate) fn start(command: &mut Command) -> Self {
+        let (reader, writer) = std::io::pipe().unwrap();
+        let child = command.stdout(writer.try_clone().unwrap()).stderr(writer).spawn().unwrap();
+        let (sender, lines) = sync_channel(1_000);
+        let mut output = BufReader::new(reader).lines().map_while(Result::ok);
+        std::thread::spawn(move || output.try_for_each(|line| sender.send(line)));
+        Self { child, lines }
+    }
+
     /// Waits for the next line of standard output or standard error.
     #[track_caller]
     pub(crate) fn line(&self) -> String {
