@@ -49,7 +49,7 @@ async fn examine(
 ) -> Result<Option<(Value, Vec<Problem>)>> {
     let scope = client.scope(&object.scope);
     let read = match object.kind {
-        ObjectKind::Pool => of_pool(&scope, &object.name, patience).await,
+        ObjectKind::Pool => of_pool(&scope, object, patience).await,
         ObjectKind::Stream => of_stream(&scope, &object.name, patience).await,
         _ => scope.map_info(&object.name).await.map(|info| (map::info(&info), Vec::new())),
     };
@@ -75,11 +75,15 @@ async fn examine(
 }
 
 #[boxed]
-async fn of_pool(scope: &Scope, name: &str, patience: Option<Duration>) -> Result<(Value, Vec<Problem>)> {
-    let opened = scope.pool_with(name, PoolOptions::default().inspect()).await?;
+async fn of_pool(
+    scope: &Scope,
+    object: &ObjectInfo,
+    patience: Option<Duration>,
+) -> Result<(Value, Vec<Problem>)> {
+    let opened = scope.pool_with(&object.name, PoolOptions::default().inspect()).await?;
     let (info, workers) = tokio::try_join!(opened.info(), opened.workers())?;
     let problems = match patience {
-        Some(patience) => doctor::pool::problems(&opened, &info, &workers, patience).await?,
+        Some(patience) => doctor::pool::problems(&opened, &object.scope, &info, &workers, patience).await?,
         None => Vec::new(),
     };
     Ok((merged(pool::info(&info), json!({ "workers": workers.len() })), problems))

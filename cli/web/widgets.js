@@ -7,7 +7,7 @@ import { div, html, span, update } from "./dom.js";
 import { capital, count, excerpt, indented, relative, size, utc } from "./format.js";
 import { address } from "./page.js";
 
-/** @typedef {[heading: string | Element, cell: (row: View) => Content, style?: "name" | "name marked" | "number" | "prose" | "brief" | "actions" | "check"]} Column */
+/** @typedef {[heading: string | Element, cell: (row: View) => Content, style?: "name" | "kind" | "word" | "number" | "prose" | "brief" | "actions" | "check"]} Column */
 
 /** Of a longer payload, only the start is shown at first. */
 const LONGEST_BLOCK = 20_000;
@@ -63,6 +63,16 @@ export const badge = (word) => span(`badge ${tone(word)}`, word.replaceAll("_", 
 
 /** @type {(href: string, ...content: Content[]) => Element} */
 export const link = (href, ...content) => html("a", { href }, content);
+
+/** A part of a name that is longer than this may not fit its column, and wraps between its words. */
+const MAX_WHOLE_PART_CHARS = 26;
+
+/** A long name that wraps between its parts. It is never cut: kinds may differ only in their last letters. @param {string} name */
+export const wrapping = (name) =>
+  name
+    .split(/(?<=[.:/])/)
+    .flatMap((part) => (part.length > MAX_WHOLE_PART_CHARS ? part.split(/(?<=_)/) : part))
+    .map((part, at) => [at > 0 && html("wbr"), part]);
 
 /** @param {string | null} text */
 export const code = (text) => text && html("code", {}, text);

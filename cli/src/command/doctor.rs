@@ -24,7 +24,7 @@ pub(crate) struct Doctor {
     #[arg(long)]
     critical: bool,
     /// A ring to examine beside the server. For a ring alone, give it as --url
-    #[arg(long, value_name = "URL", env = "PONOS_RING", hide_env_values = true)]
+    #[arg(long, value_name = "URL", env = "PONOS_RING", hide_env_values = true, value_parser = crate::environment::url)]
     ring: Option<String>,
 }
 
@@ -97,8 +97,13 @@ fn print(problem: &Value) -> Outcome {
         text("where"),
         text("reason")
     ))?;
-    match text("remedy") {
-        remedy if remedy.is_empty() => Ok(()),
-        remedy => terminal::print(&format!("  to do: {remedy}")),
+    let remedy = text("remedy");
+    if !remedy.is_empty() {
+        terminal::print(&format!("  to do: {remedy}"))?;
     }
+    let commands = problem["commands"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    for (at, command) in commands.enumerate() {
+        terminal::print(&format!("  {}: {}", if at == 0 { "run" } else { "or" }, escape::line(command)))?;
+    }
+    Ok(())
 }

@@ -11,6 +11,7 @@ use super::source::Source;
 use crate::pool::action::Action;
 use crate::pool::limit::{self, LimitChange};
 use crate::pool::lookup;
+use crate::pool::queue::Queue;
 use crate::{times, view};
 
 #[boxed]
@@ -54,6 +55,9 @@ async fn pool(pool: &Pool, verb: &str, given: &Parameters) -> Result<Value> {
             let mailbox: String = given.required("mailbox", str::parse)?;
             task()?.notify(&mailbox, new_payload(pool, given).await?).await?;
         }
+        "pause" | "resume" if given.text("of") == "queue" => {
+            Queue::named(pool, given.text("subject")).await?.set_paused(pool, verb == "pause").await?;
+        }
         "pause" => pool.pause(&given.whose()?).await?,
         "resume" => pool.resume(&given.whose()?).await?,
         "limit" => drop(limit_change(given)?.apply(pool, &given.whose()?).await?),
@@ -68,8 +72,12 @@ async fn bulk(pool: &Pool, action: Action, given: &Parameters) -> Result<Value> 
     let mut filter = given.filter()?;
     filter.at_most = given.parsed("at_most", str::parse)?;
     let until = *filter.until.get_or_insert_with(times::now);
-    let step = action.on_filter(pool, filter, given.flag("dry_run")).await?;
-    Ok(view::merged(view::task::bulk(&step), json!({ "until_at": until })))
+    let step = match given.queue(pool).await? {
+        Some(queue) => queue.change(pool, action, filter, given.flag("dry_run")).await?,
+        None => Some(action.on_filter(pool, filter, given.flag("dry_run")).await?),
+    };
+    let nothing = || json!({ "matched": 0, "changed": 0, "followers": 0, "cursor": null });
+    Ok(view::merged(step.as_ref().map_or_else(nothing, view::task::bulk), json!({ "until_at": until })))
 }
 
 async fn new_payload(pool: &Pool, given: &Parameters) -> Result<Bytes> {

@@ -33,6 +33,7 @@ const FILES: &[(&str, &str)] = embedded![
     "pages/overview.js",
     "pages/pool.js",
     "pages/problems.js",
+    "pages/queues.js",
     "pages/retry.js",
     "pages/ring-picture.js",
     "pages/ring.js",

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 
 use ponos::pool::{ResumeOptions, TaskFilter, Whose};
-use ponos::{Error, Result};
+use ponos::{Error, Pool, Result};
 
 use crate::pool::filter::{self, Filter};
+use crate::pool::queue::Queue;
 use crate::times;
 
 pub(super) struct Parameters(BTreeMap<String, String>);
@@ -54,6 +55,12 @@ impl Parameters {
         let filter =
             Filter { state, kind, tenant, key, id, error, error_pattern, payload, worker, since, until };
         Ok(filter.step(self.optional("cursor")))
+    }
+
+    /// The queue to which a search or a bulk change is confined.
+    pub(super) async fn queue(&self, pool: &Pool) -> Result<Option<Queue>> {
+        let Some(name) = self.optional("queue") else { return Ok(None) };
+        Queue::named(pool, &name).await.map(Some)
     }
 
     /// Which checkpoints a retry forgets.

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use futures_util::future::{join_all, try_join_all};
 use ponos::map::ScanOptions;
+use ponos::pool::TaskPage;
 use ponos::ring::Ring;
 use ponos::stream::Start;
 use ponos::{Error, ObjectInfo, ObjectKind, Pool, PoolOptions, Result, Scope, Stream, StreamOptions};
@@ -121,6 +122,7 @@ async fn pool(pool: &Pool, part: &str, given: &Parameters) -> Result<Value> {
     let task = || pool.task(given.text("id"));
     Ok(match part {
         "kinds" => view::pool::kinds(pool).await?.into(),
+        "queues" => view::pool::queues(pool).await?.into(),
         "tasks" => tasks(pool, given).await?,
         "task" if given.flag("without_data") => view::task::details(&task()?, NEWEST_CHECKPOINTS).await?,
         "task" => view::merged(
@@ -133,9 +135,9 @@ async fn pool(pool: &Pool, part: &str, given: &Parameters) -> Result<Value> {
         "why" => view::why::show(&task()?.why().await?),
         "retry-plan" if given.flag("as_new") => view::retry::as_new(&task()?).await?,
         "retry-plan" => view::retry::plan(&task()?, given.resume_options()).await?,
-        "retry-plans" => view::retry::plans(&pool.find(&given.filter()?, PAGE).await?).await?,
+        "retry-plans" => view::retry::plans(&find(pool, given).await?).await?,
         "task-data" => view::task::data(&task()?).await?,
-        "errors" => pool.error_groups(&given.filter()?).await?.iter().map(view::task::error_group).collect(),
+        "errors" => errors(pool, given).await?,
         "tenants" => view::pool::tenants(pool).await?.into(),
         "workers" => pool.workers().await?.iter().map(view::pool::worker).collect(),
         "limits" => pool.limits().await?.iter().map(view::pool::limit).collect(),
@@ -144,10 +146,26 @@ async fn pool(pool: &Pool, part: &str, given: &Parameters) -> Result<Value> {
     })
 }
 
+#[boxed]
+async fn find(pool: &Pool, given: &Parameters) -> Result<TaskPage> {
+    match given.queue(pool).await? {
+        Some(queue) => queue.find(pool, given.filter()?, PAGE).await,
+        None => pool.find(&given.filter()?, PAGE).await,
+    }
+}
+
+#[boxed]
+async fn errors(pool: &Pool, given: &Parameters) -> Result<Value> {
+    let queue = given.queue(pool).await?;
+    let mut groups = pool.error_groups(&given.filter()?).await?;
+    groups.retain(|group| queue.as_ref().is_none_or(|queue| queue.has(&group.kind)));
+    Ok(groups.iter().map(view::task::error_group).collect())
+}
+
 /// A page of tasks, with their hosts and with the payloads that are short.
 #[boxed]
 async fn tasks(pool: &Pool, given: &Parameters) -> Result<Value> {
-    let page = pool.find(&given.filter()?, PAGE).await?;
+    let page = find(pool, given).await?;
     let payloads = page.tasks.iter().map(|(task, info)| async {
         let is_shown = info.size <= SHORT_PAYLOAD;
         if is_shown { view::task::if_kept(task.payload().await) } else { Ok(Value::Null) }

@@ -9,8 +9,9 @@ use ponos::{Pool, Result};
 use ponos_macros::boxed;
 use serde_json::json;
 
-use super::{Problem, Severity};
+use super::{Problem, Severity, of_kinds};
 use crate::pool::lookup::if_there;
+use crate::pool::queue::shell_word;
 use crate::terminal::table::counted;
 use crate::view;
 
@@ -20,22 +21,24 @@ const SEARCHED_TASKS: usize = 2_000;
 /// Of how many causes of failing steps a task is examined, the most frequent first.
 const EXAMINED_CAUSES: usize = 20;
 
+/// In the pattern of an error, the cause follows this.
+const CAUSED_BY: &str = "; caused by ";
+
 /// One task of a kind in a state.
-#[derive(Default)]
 struct Example {
     task: Option<Task>,
+    /// The pattern of its error; without a task, the kind.
+    cause: String,
     /// Its error, as the end of a sentence.
     clause: String,
 }
 
 #[boxed]
-pub(super) async fn problems(pool: &Pool, info: &PoolInfo) -> Result<Vec<Problem>> {
+pub(super) async fn problems(pool: &Pool, address: &str, info: &PoolInfo) -> Result<Vec<Problem>> {
     let mut problems = failing_steps(pool, info).await?;
-    for kind in &info.kinds {
-        problems.extend(failing_attempts(pool, kind).await?);
-    }
+    problems.extend(failing_attempts(pool, info).await?);
     for state in [TaskState::Parked, TaskState::Dead] {
-        problems.extend(given_up(pool, info, state).await?);
+        problems.extend(given_up(pool, address, info, state).await?);
     }
     if info.on_dead_backlog > 0 {
         let reason = format!("on_dead is behind by {}", counted(info.on_dead_backlog, "dead letter"));
@@ -58,18 +61,32 @@ const fn severity(kind: &KindInfo) -> Option<Severity> {
     Some(if failures * 2 > runs { Severity::Critical } else { Severity::Warning })
 }
 
-async fn failing_attempts(pool: &Pool, kind: &KindInfo) -> Result<Option<Problem>> {
-    let KindInfo { recent_failures: failures, recent_runs: runs, retrying, .. } = *kind;
-    let Some(severity) = severity(kind).filter(|_| retrying > 0) else { return Ok(None) };
-    let Example { clause, .. } = example(pool, kind, TaskState::Retrying).await?;
-    let reason = format!(
-        "{failures} of the last {runs} attempts have failed, and {retrying} wait for a retry{clause}"
-    );
-    let remedy = "fix the cause; pause the kind meanwhile, so that its retries are not used up";
-    Ok(Some(
-        Problem::new(severity, "failing", reason, remedy)
-            .about(json!({ "kind": kind.kind, "state": "retrying" })),
-    ))
+async fn failing_attempts(pool: &Pool, info: &PoolInfo) -> Result<Vec<Problem>> {
+    let mut by_cause = BTreeMap::<String, Vec<(&KindInfo, Example)>>::new();
+    for kind in info.kinds.iter().filter(|kind| kind.retrying > 0 && severity(kind).is_some()) {
+        let example = example(pool, kind, TaskState::Retrying).await?;
+        by_cause.entry(example.cause.clone()).or_default().push((kind, example));
+    }
+    let problem = |alike: Vec<(&KindInfo, Example)>| {
+        let sum = |count: fn(&KindInfo) -> u64| alike.iter().map(|(kind, _)| count(kind)).sum::<u64>();
+        let kinds: BTreeSet<&str> = alike.iter().map(|(kind, _)| &*kind.kind).collect();
+        let reason = format!(
+            "{} of the last {} attempts{} have failed, and {} wait for a retry{}",
+            sum(|kind| kind.recent_failures),
+            sum(|kind| kind.recent_runs),
+            of_kinds(&kinds),
+            sum(|kind| kind.retrying),
+            alike.first()?.1.clause
+        );
+        let remedy = "fix the cause; pause the kind meanwhile, so that its retries are not used up";
+        let worst = alike.iter().filter_map(|(kind, _)| severity(kind)).min()?;
+        Some(
+            Problem::new(worst, "failing", reason, remedy)
+                .about(json!({ "state": "retrying" }))
+                .about_kinds(&kinds),
+        )
+    };
+    Ok(by_cause.into_values().filter_map(problem).collect())
 }
 
 fn divergence(task: &str, error: Option<String>, groups: &[ErrorGroup], kinds: &BTreeSet<&str>) -> Problem {
@@ -94,7 +111,7 @@ async fn failing_steps(pool: &Pool, info: &PoolInfo) -> Result<Vec<Problem>> {
         let kinds: BTreeSet<&str> = groups.iter().map(|group| &*group.kind).collect();
         let task = pool.task(&groups[0].latest_task)?;
         if let Some(info) = if_there(task.info().await)?.filter(|info| info.state == TaskState::Diverged) {
-            problems.push(about_only_kind(divergence(&task.id(), info.error, &groups, &kinds), &kinds));
+            problems.push(divergence(&task.id(), info.error, &groups, &kinds).about_kinds(&kinds));
             continue;
         }
         let checkpoints = if_there(task.checkpoints().await)?.unwrap_or_default();
@@ -108,21 +125,28 @@ async fn failing_steps(pool: &Pool, info: &PoolInfo) -> Result<Vec<Problem>> {
         let reason = format!("a step fails in {tasks}{}: {cause}", of_kinds(&kinds));
         let remedy = "fix the cause, and they go on by themselves; pause their kinds meanwhile, so that their retries are not used up";
         let problem = Problem::new(severity, "failing", reason, remedy).about(json!({ "task": task.id() }));
-        problems.push(about_only_kind(problem, &kinds));
+        problems.push(problem.about_kinds(&kinds));
     }
     Ok(problems)
 }
 
-async fn given_up(pool: &Pool, info: &PoolInfo, state: TaskState) -> Result<Vec<Problem>> {
+async fn given_up(pool: &Pool, address: &str, info: &PoolInfo, state: TaskState) -> Result<Vec<Problem>> {
     let count = |kind: &KindInfo| if state == TaskState::Parked { kind.parked } else { kind.dead };
-    let mut by_cause = BTreeMap::<_, Vec<(&KindInfo, Example)>>::new();
+    let mut examples = Vec::new();
     for kind in info.kinds.iter().filter(|kind| count(kind) > 0) {
-        let example = example(pool, kind, state).await?;
-        let likeness = match &example.task {
-            Some(task) => (cause_of(pool, task).await?, advice_against_retry(task).await?),
-            None => (kind.kind.clone(), None),
+        examples.push((kind, example(pool, kind, state).await?));
+    }
+    let patterns: BTreeSet<String> = examples.iter().map(|(_, example)| example.cause.clone()).collect();
+    let mut by_cause = BTreeMap::<_, Vec<(&KindInfo, Example)>>::new();
+    for (kind, example) in examples {
+        let advice = match &example.task {
+            Some(task) => advice_against_retry(task).await?,
+            None => None,
         };
-        by_cause.entry(likeness).or_default().push((kind, example));
+        // A parent has only the first line of its child's error, and not the cause behind that.
+        let first_line = example.cause.split(CAUSED_BY).next().filter(|line| patterns.contains(*line));
+        let cause = first_line.unwrap_or(&example.cause).to_owned();
+        by_cause.entry((cause, advice)).or_default().push((kind, example));
     }
     let (severity, effect) = match state {
         TaskState::Parked => (Severity::Critical, ", and a parked task stops the later ones of its key"),
@@ -132,17 +156,21 @@ async fn given_up(pool: &Pool, info: &PoolInfo, state: TaskState) -> Result<Vec<
     causes.sort_by_key(|(_, alike)| alike[0].0.kind.clone());
     let mut problems = Vec::new();
     for ((_, advice), alike) in causes {
-        let kinds = alike.iter().map(|(kind, _)| &*kind.kind).collect();
+        let kinds: BTreeSet<&str> = alike.iter().map(|(kind, _)| &*kind.kind).collect();
         let tasks =
             counted(alike.iter().map(|(kind, _)| count(kind)).sum(), &format!("{} task", state.as_str()));
         // A parent's error has that of its child in it.
         let clause = alike.iter().map(|(_, example)| &*example.clause).min_by_key(|clause| clause.len());
         let reason = format!("{tasks}{}{effect}{}", of_kinds(&kinds), clause.unwrap_or_default());
+        let command = kinds.first().filter(|_| kinds.len() == 1 && advice.is_none()).map(|kind| {
+            format!("ponos retry {address} --state {} --kind {}", state.as_str(), shell_word(kind))
+        });
         let remedy =
             advice.unwrap_or_else(|| "fix the cause and retry them; to drop them, delete them".to_owned());
-        let problem =
+        let mut problem =
             Problem::new(severity, "given_up", reason, remedy).about(json!({ "state": state.as_str() }));
-        problems.push(about_only_kind(problem, &kinds));
+        problem.commands.extend(command);
+        problems.push(problem.about_kinds(&kinds));
     }
     Ok(problems)
 }
@@ -164,17 +192,11 @@ async fn advice_against_retry(task: &Task) -> Result<Option<String>> {
 async fn example(pool: &Pool, kind: &KindInfo, state: TaskState) -> Result<Example> {
     let mut filter = TaskFilter::default().kind(&kind.kind).state(state);
     filter.scan = Some(SEARCHED_TASKS);
-    let Some((task, info)) = pool.find(&filter, 1).await?.tasks.pop() else { return Ok(Example::default()) };
-    let clause = info.error.map(|error| format!("; one has: {}", view::task::headline(&error)));
-    Ok(Example { task: Some(task), clause: clause.unwrap_or_default() })
-}
-
-/// One kind is named by the place of its problem.
-fn of_kinds(kinds: &BTreeSet<&str>) -> String {
-    let names: Vec<_> = kinds.iter().map(|kind| format!("{kind:?}")).collect();
-    if names.len() > 1 { format!(" of the kinds {}", names.join(", ")) } else { String::new() }
-}
-
-fn about_only_kind(problem: Problem, kinds: &BTreeSet<&str>) -> Problem {
-    if kinds.len() == 1 { problem.about(json!({ "kind": kinds.first() })) } else { problem }
+    let Some((task, info)) = pool.find(&filter, 1).await?.tasks.pop() else {
+        return Ok(Example { task: None, cause: kind.kind.clone(), clause: String::new() });
+    };
+    let cause = cause_of(pool, &task).await?;
+    let innermost = cause.find(CAUSED_BY).map_or("", |at| &cause[at..]);
+    let clause = info.error.map(|error| format!("; one has: {}{innermost}", view::task::headline(&error)));
+    Ok(Example { task: Some(task), cause, clause: clause.unwrap_or_default() })
 }

@@ -4,8 +4,10 @@ mod failures;
 pub(crate) mod group;
 pub(crate) mod pool;
 pub(crate) mod ring;
+mod waits;
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use ponos::{WaitCause, Why};
@@ -16,6 +18,9 @@ use crate::view::merged;
 
 /// How long work may wait for a limit or for busy workers, unless the operator says otherwise.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
+
+/// How many kinds or queues a sentence names.
+const MAX_LISTED_NAMES: usize = 3;
 
 /// The worst is first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -53,9 +58,11 @@ pub(crate) struct Problem {
     cause: &'static str,
     reason: String,
     remedy: String,
+    /// The command of the remedy; several if it depends on the program which one fits.
+    commands: Vec<String>,
     /// How long it has lasted, if that is known.
     age: Option<Duration>,
-    /// The names of what it is about: `type`, `scope`, `name`, and some of `kind`, `tenant`, `task`, `state`, `schedule` and `group`.
+    /// The names of what it is about: `type`, `scope`, `name`, and some of `queue`, `kind`, `kinds`, `tenant`, `task`, `state`, `schedule` and `group`.
     names: Value,
 }
 
@@ -66,7 +73,15 @@ impl Problem {
         reason: String,
         remedy: impl Into<String>,
     ) -> Self {
-        Self { severity, cause, reason, remedy: remedy.into(), age: None, names: json!({}) }
+        Self {
+            severity,
+            cause,
+            reason,
+            remedy: remedy.into(),
+            commands: Vec::new(),
+            age: None,
+            names: json!({}),
+        }
     }
 
     /// `lead` says whose wait the answer explains.
@@ -76,6 +91,14 @@ impl Problem {
 
     pub(crate) fn about(self, names: Value) -> Self {
         Self { names: merged(self.names, names), ..self }
+    }
+
+    fn about_kinds(self, kinds: &BTreeSet<&str>) -> Self {
+        self.about(if kinds.len() == 1 {
+            json!({ "kind": kinds.first() })
+        } else {
+            json!({ "kinds": kinds })
+        })
     }
 
     fn lasting(self, age: Duration) -> Self {
@@ -89,16 +112,30 @@ impl Problem {
             (Some(scope), Some(own)) if scope != own => format!("{scope}/{own}"),
             (_, own) => own.or_else(|| name("type")).unwrap_or_default().to_owned(),
         };
-        let part = ["schedule", "kind", "group"].into_iter().find_map(name);
+        let part = ["schedule", "queue", "kind", "group"].into_iter().find_map(name);
         part.map_or_else(|| object.clone(), |part| format!("{object} {part}"))
     }
 
     pub(crate) fn view(&self) -> Value {
         let own = json!({
             "severity": self.severity.as_str(), "cause": self.cause, "where": self.place(),
-            "reason": self.reason, "remedy": self.remedy, "age_ms": self.age.map(millis),
+            "reason": self.reason, "remedy": self.remedy, "commands": self.commands,
+            "age_ms": self.age.map(millis),
         });
         merged(self.names.clone(), own)
+    }
+}
+
+/// One kind is named by the place of its problem.
+fn of_kinds(kinds: &BTreeSet<&str>) -> String {
+    if kinds.len() > 1 { format!(" of the kinds {}", listed(kinds)) } else { String::new() }
+}
+
+fn listed(names: &BTreeSet<&str>) -> String {
+    let shown: Vec<_> = names.iter().take(MAX_LISTED_NAMES).map(|name| format!("{name:?}")).collect();
+    match names.len() - shown.len() {
+        0 => shown.join(", "),
+        others => format!("{} and {others} more", shown.join(", ")),
     }
 }
 

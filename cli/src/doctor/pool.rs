@@ -2,23 +2,21 @@
 
 use std::time::Duration;
 
-use ponos::pool::{BlockedTasks, KindInfo, LimitInfo, PoolInfo, ScheduleInfo, TaskState, Whose, WorkerInfo};
+use ponos::pool::{KindInfo, PoolInfo, ScheduleInfo, TaskState, WorkerInfo};
 use ponos::{Pool, Result, WaitCause};
 use ponos_macros::boxed;
 use serde_json::json;
 
+use super::waits::Waits;
 use super::{Problem, Severity, failures};
 use crate::pool::lookup::if_there;
+use crate::pool::queue::shell_word;
 use crate::terminal::table::counted;
 use crate::times::{self, millis, span};
 use crate::view;
-use crate::view::pool::{Waiting, by_cause};
 
 /// A run is worth a look after this many times the patience, if nothing says how long its kind takes.
 const LONG_RUN: u32 = 60;
-
-/// Living workers take over from a dead one within this many leases.
-const TAKE_OVER: u32 = 3;
 
 /// Workers die again and again if more than this many attempts have crashed within half an hour.
 const CRASHES: u64 = 2;
@@ -27,13 +25,15 @@ const HALF_AN_HOUR: u64 = 1_800_000;
 #[boxed]
 pub(crate) async fn problems(
     pool: &Pool,
+    scope: &str,
     info: &PoolInfo,
     workers: &[WorkerInfo],
     patience: Duration,
 ) -> Result<Vec<Problem>> {
     let (limits, schedules) = tokio::try_join!(pool.limits(), pool.schedules())?;
-    let mut problems = waits(info, !workers.is_empty(), patience);
-    problems.extend(limits.iter().filter(|limit| limit.paused).map(|limit| pause(limit, info)));
+    let address = address(pool.name(), scope);
+    let waits = Waits::new(pool.name(), &address, info, workers);
+    let mut problems = [waits.of_queued(patience), waits.of_suspended(), waits.pauses(&limits)].concat();
     for (task, kind, why) in view::pool::stuck_runs(pool, workers).await? {
         let problem = Problem::of_why(Severity::Critical, &format!("the task {task:?} cannot go on: "), &why);
         problems.push(problem.about(json!({ "kind": kind, "task": task })));
@@ -42,8 +42,11 @@ pub(crate) async fn problems(
         let long = long_run(pool, kind, patience).await?;
         problems.extend(long.map(|problem| problem.about(json!({ "kind": kind.kind }))));
     }
-    problems.extend(failures::problems(pool, info).await?);
-    for schedule in &schedules {
+    problems.extend(failures::problems(pool, &address, info).await?);
+    let (overdue, on_time): (Vec<_>, Vec<_>) =
+        schedules.iter().partition(|schedule| !schedule.paused && lateness(schedule) >= patience);
+    problems.extend(missed_runs(&overdue));
+    for schedule in on_time {
         let names = json!({ "schedule": schedule.name, "tenant": schedule.tenant });
         problems.extend(of_schedule(pool, schedule, patience).await?.map(|problem| problem.about(names)));
     }
@@ -58,52 +61,10 @@ pub(crate) async fn problems(
     Ok(problems)
 }
 
-fn waits(info: &PoolInfo, has_workers: bool, patience: Duration) -> Vec<Problem> {
-    let severity = |blocked: &BlockedTasks| match blocked.why.cause {
-        WaitCause::WorkerLost if has_workers && blocked.oldest < info.lease * TAKE_OVER => None,
-        WaitCause::NoWorker | WaitCause::WorkerLost | WaitCause::WorkerStuck | WaitCause::Hung => {
-            Some(Severity::Critical)
-        }
-        // A pause is one problem, however many kinds it stops. Followers are not due.
-        WaitCause::Paused | WaitCause::Predecessor => None,
-        _ => Severity::of_wait(blocked.oldest, patience),
-    };
-    let problem = |Waiting { oldest, tasks, tenants }| {
-        let whose = match (tenants, &*oldest.tenant) {
-            (1, "") => String::new(),
-            (1, tenant) => format!(" of the tenant {tenant:?}"),
-            _ => format!(" of {tenants} tenants"),
-        };
-        let lead = format!(
-            "{}{whose}, the oldest waiting for {}: ",
-            counted(tasks, "task"),
-            span(millis(oldest.oldest))
-        );
-        let names = json!({ "kind": oldest.kind, "tenant": oldest.tenant, "task": oldest.oldest_task });
-        Some(Problem::of_why(severity(oldest)?, &lead, &oldest.why).lasting(oldest.oldest).about(names))
-    };
-    let late = by_cause(info.blocked.iter().filter(|blocked| severity(blocked).is_some()));
-    let unserved = info.waiting.iter().filter(|tasks| tasks.unserved).map(|tasks| {
-        let reason = format!(
-            "no worker handles version {} for {} that will wake",
-            tasks.version,
-            counted(tasks.tasks, "suspended task")
-        );
-        let remedy = format!("start a worker of the group {:?} for it", tasks.group);
-        Problem::new(Severity::Warning, "no_worker", reason, remedy).about(json!({ "kind": tasks.kind }))
-    });
-    late.into_iter().filter_map(problem).chain(unserved).collect()
-}
-
-fn pause(limit: &LimitInfo, info: &PoolInfo) -> Problem {
-    let (of, name) = view::pool::subject(&limit.whose);
-    let subject = name.map_or_else(|| "the pool".to_owned(), |name| format!("the {of} {name:?}"));
-    let waiting = match limit.whose {
-        Whose::Pool => info.kinds.iter().map(|kind| kind.queued).sum(),
-        _ => limit.waiting,
-    };
-    let reason = format!("{subject} is paused, with {}", counted(waiting, "waiting task"));
-    Problem::new(Severity::Warning, "paused", reason, format!("resume {subject}")).about(json!({ of: name }))
+/// The pool as a command names it.
+fn address(name: &str, scope: &str) -> String {
+    let flag = if scope == name { String::new() } else { format!(" --scope {}", shell_word(scope)) };
+    format!("{}{flag}", shell_word(name))
 }
 
 async fn long_run(pool: &Pool, kind: &KindInfo, patience: Duration) -> Result<Option<Problem>> {
@@ -124,8 +85,25 @@ async fn long_run(pool: &Pool, kind: &KindInfo, patience: Duration) -> Result<Op
     Ok(Some(Problem::of_why(severity, &lead, &why).lasting(kind.oldest_running).about(json!({ "task": id }))))
 }
 
+fn lateness(schedule: &ScheduleInfo) -> Duration {
+    Duration::from_millis(schedule.next.map_or(0, |next| times::now().saturating_sub(next)))
+}
+
+/// Any worker runs all schedules, so those that are overdue are one problem.
+fn missed_runs(overdue: &[&ScheduleInfo]) -> Option<Problem> {
+    let first = overdue.iter().min_by_key(|schedule| schedule.next)?;
+    let late = lateness(first);
+    let others = match overdue.len() as u64 - 1 {
+        0 => String::new(),
+        others => format!(", like that of {}", counted(others, "other schedule")),
+    };
+    let reason = format!("its next run is overdue by {}{others}", span(millis(late)));
+    let remedy = "start a worker: workers run the schedules";
+    let problem = Problem::new(Severity::Critical, "schedule_missed", reason, remedy);
+    Some(problem.lasting(late).about(json!({ "schedule": first.name, "tenant": first.tenant })))
+}
+
 async fn of_schedule(pool: &Pool, schedule: &ScheduleInfo, patience: Duration) -> Result<Option<Problem>> {
-    let late = Duration::from_millis(schedule.next.map_or(0, |next| times::now().saturating_sub(next)));
     if schedule.paused {
         return Ok(Some(Problem::new(
             Severity::Warning,
@@ -133,15 +111,6 @@ async fn of_schedule(pool: &Pool, schedule: &ScheduleInfo, patience: Duration) -
             "the schedule is paused".to_owned(),
             "resume it",
         )));
-    } else if late >= patience {
-        let reason = format!("its next run is overdue by {}", span(millis(late)));
-        let problem = Problem::new(
-            Severity::Critical,
-            "schedule_missed",
-            reason,
-            "start a worker: workers run the schedules",
-        );
-        return Ok(Some(problem.lasting(late)));
     }
     if let Some(problem) = skipped_runs(pool, schedule, patience).await? {
         return Ok(Some(problem));

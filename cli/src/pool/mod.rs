@@ -4,4 +4,5 @@ pub(crate) mod action;
 pub(crate) mod filter;
 pub(crate) mod limit;
 pub(crate) mod lookup;
+pub(crate) mod queue;
 pub(crate) mod repeat;

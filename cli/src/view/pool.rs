@@ -1,7 +1,7 @@
 //! Views of pools: their kinds, limits, schedules and workers.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ponos::pool::{
     BlockedTasks, KindInfo, LimitInfo, PoolInfo, PoolSample, Rate, ScheduleInfo, ScheduleRun, TaskFilter,
@@ -12,6 +12,7 @@ use ponos_macros::boxed;
 use serde_json::{Value, json};
 
 use super::{merged, why};
+use crate::pool::queue::Queues;
 use crate::times::{exact, millis};
 
 /// The holder of each key has a cure of its own, so the first tenants that wait for a key are not merged.
@@ -22,7 +23,7 @@ pub(crate) struct Waiting<'a> {
     /// Those of the tenant that has waited longest.
     pub(crate) oldest: &'a BlockedTasks,
     pub(crate) tasks: u64,
-    pub(crate) tenants: u64,
+    pub(crate) tenants: Vec<&'a str>,
 }
 
 /// The blocked tasks by kind and cause; those that have waited longest are first.
@@ -34,10 +35,10 @@ pub(crate) fn by_cause<'a>(blocked: impl IntoIterator<Item = &'a BlockedTasks>) 
         let tenant = is_apart.then_some(&each.tenant);
         let place = *places.entry((&each.kind, each.why.cause, tenant)).or_insert(all.len());
         if place == all.len() {
-            all.push(Waiting { oldest: each, tasks: 0, tenants: 0 });
+            all.push(Waiting { oldest: each, tasks: 0, tenants: Vec::new() });
         }
         all[place].tasks += each.tasks;
-        all[place].tenants += 1;
+        all[place].tenants.push(&each.tenant);
     }
     all
 }
@@ -87,7 +88,39 @@ fn counts(kinds: &[KindInfo]) -> Value {
 pub(crate) async fn kinds(pool: &Pool) -> Result<Vec<Value>> {
     let (info, limits) = tokio::try_join!(pool.info(), pool.limits())?;
     let causes = by_cause(&info.blocked);
-    Ok(info.kinds.iter().map(|each| kind(each, &limits, &info.waiting, &causes)).collect())
+    let queues = Queues::of(pool.name(), info.kinds.iter().map(|each| &*each.kind));
+    let row = |each: &KindInfo| {
+        let queue = queues.map(|queues| queues.queue_of(&each.kind));
+        merged(kind(each, &limits, &info.waiting, &causes), json!({ "queue": queue }))
+    };
+    Ok(info.kinds.iter().map(row).collect())
+}
+
+/// Each queue of Django or Celery that has had tasks, with its counts, its workers, and how many of its kinds are paused.
+#[boxed]
+pub(crate) async fn queues(pool: &Pool) -> Result<Vec<Value>> {
+    let (info, limits, workers) = tokio::try_join!(pool.info(), pool.limits(), pool.workers())?;
+    let Some(queues) = Queues::of(pool.name(), info.kinds.iter().map(|each| &*each.kind)) else {
+        return Ok(Vec::new());
+    };
+    let paused = limits.iter().filter(|limit| limit.paused).map(|limit| subject(&limit.whose));
+    let paused: BTreeSet<&str> =
+        paused.filter(|(of, _)| *of == "kind").filter_map(|(_, name)| name).collect();
+    let mut by_queue = BTreeMap::<&str, Vec<KindInfo>>::new();
+    for each in &info.kinds {
+        by_queue.entry(queues.queue_of(&each.kind)).or_default().push(each.clone());
+    }
+    let row = |(queue, kinds): (&str, Vec<KindInfo>)| {
+        let runs_it = |worker: &&WorkerInfo| {
+            !worker.leaving && worker.kinds.iter().any(|kind| queues.is_run_by(queue, kind))
+        };
+        let own = json!({
+            "queue": queue, "kinds": kinds.len(), "workers": workers.iter().filter(runs_it).count(),
+            "paused_kinds": kinds.iter().filter(|each| paused.contains(&*each.kind)).count(),
+        });
+        merged(counts(&kinds), own)
+    };
+    Ok(by_queue.into_iter().map(row).collect())
 }
 
 fn kind(info: &KindInfo, limits: &[LimitInfo], waiting: &[WaitingTasks], causes: &[Waiting<'_>]) -> Value {
@@ -106,7 +139,7 @@ fn kind(info: &KindInfo, limits: &[LimitInfo], waiting: &[WaitingTasks], causes:
 
 pub(crate) fn cause(Waiting { oldest, tasks, tenants }: &Waiting<'_>) -> Value {
     let own = json!({
-        "kind": oldest.kind, "tasks": tasks, "tenants": (*tenants > 1).then_some(tenants), "tenant": oldest.tenant,
+        "kind": oldest.kind, "tasks": tasks, "tenants": (tenants.len() > 1).then_some(tenants.len()), "tenant": oldest.tenant,
         "task": oldest.oldest_task, "waited_ms": millis(oldest.oldest),
     });
     merged(own, why::show(&oldest.why))

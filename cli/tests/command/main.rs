@@ -14,6 +14,7 @@ mod groups;
 mod mails;
 mod metrics;
 mod overview;
+mod queues;
 mod rescue;
 mod ring;
 mod support;

@@ -6,7 +6,7 @@
 import { div, update } from "../dom.js";
 import { capital, count, message } from "../format.js";
 import { action } from "../forms.js";
-import { badge, card, link, table, time } from "../widgets.js";
+import { badge, card, link, table, time, wrapping } from "../widgets.js";
 import { CHANGES, changeMatching } from "./bulk.js";
 import { poolHeading } from "./pool.js";
 
@@ -41,17 +41,17 @@ export function errorsPage(page) {
       (group) => link(page.address("pool/task", { id: group.latest_task }), group.error_pattern),
       "prose",
     ],
-    ["Kind", (group) => group.kind, "name"],
+    ["Kind", (group) => wrapping(group.kind), "kind"],
     ["State", (group) => badge(group.isOfStep ? "failing step" : group.state)],
     ["Tasks", (group) => link(page.address("pool/tasks", filterOf(group)), count(group.tasks)), "number"],
     ["Latest", (group) => time(group.latest_at)],
     // Without a pattern, the filter would match all errors of the kind.
     ["", (group) => group.error_pattern && buttons(group), "actions"],
   ];
-  const { kind } = page.query;
+  const { kind, queue } = page.query;
   const region = div("region", div("empty", "Reading the errors…"));
   const show = (/** @type {View[]} */ groups) => {
-    const all = kind && link(page.address("pool/errors"), `Not only ${kind}`);
+    const all = (kind || queue) && link(page.address("pool/errors"), `Not only ${kind || queue}`);
     update(
       region,
       card(
@@ -61,6 +61,8 @@ export function errorsPage(page) {
       ),
     );
   };
-  page.read("pool/errors", { kind }).then(show, (error) => update(region, div("notice red", message(error))));
+  page
+    .read("pool/errors", { kind, queue })
+    .then(show, (error) => update(region, div("notice red", message(error))));
   return [poolHeading(page), region];
 }

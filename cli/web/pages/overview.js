@@ -28,7 +28,7 @@ const NAME = [
       [...causes].map((cause) => [" ", badge(cause)]),
     ];
   },
-  "name marked",
+  "name",
 ];
 
 /** @type {Column} */

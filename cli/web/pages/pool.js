@@ -1,16 +1,18 @@
 // The shared parts of a pool's pages: its heading, its tabs, its counts, and pausing.
 
-/** @import { Query } from "../api.js" */
+/** @import { Query, View } from "../api.js" */
 /** @import { Content } from "../dom.js" */
 /** @import { Page } from "../page.js" */
+/** @import { Column } from "../widgets.js" */
 import { act } from "../api.js";
 import { div, html } from "../dom.js";
 import { action, ask, field, payloadField, submit } from "../forms.js";
 import { go } from "../page.js";
 import { summary } from "../readings.js";
-import { badge, fullName, heading, tile } from "../widgets.js";
+import { badge, counts, fullName, heading, tile } from "../widgets.js";
 
 const STATES = ["queued", "running", "waiting", "delayed", "retrying", "parked", "dead", "done", "cancelled"];
+const RARE_STATES = ["waiting", "delayed", "retrying", "parked"];
 const TABS = {
   pool: "Kinds",
   "pool/tasks": "Tasks",
@@ -65,6 +67,18 @@ export function poolHeading(page) {
     html("a", { href: page.address(path), "aria-current": path === page.path && "page" }, label),
   );
   return [title, html("nav", { class: "tabs", "aria-label": "Pages of the pool" }, tabs)];
+}
+
+/**
+ * Columns of counts that link to their tasks. A rare state that no row has leaves its room to the names.
+ * @type {(page: Page, rows: View[], filterOf: (row: View) => Query) => Column[]}
+ */
+export function stateColumns(page, rows, filterOf) {
+  const isShown = (/** @type {string} */ state) =>
+    RARE_STATES.includes(state) ? rows.some((row) => row[state] > 0) : state !== "cancelled";
+  return STATES.filter(isShown).map((state) =>
+    counts(state, (row) => page.address("pool/tasks", { ...filterOf(row), state })),
+  );
 }
 
 /** The counts by state. Each adds its state to the filter, or takes it out. @type {(page: Page, filter?: Query) => Element} */

@@ -14,13 +14,16 @@ const OPEN = 5;
 export const SEVERITY_TONES = { critical: "red", warning: "amber", note: "grey" };
 
 /** @type {(problem: View) => [label: string, href: string] | undefined} */
-function cure({ type, scope, name, cause, kind, task, schedule, group, state }) {
+function cure({ type, scope, name, cause, queue, kind, kinds, task, schedule, group, state }) {
   const at = (/** @type {string} */ path, query = {}) => address(path, { scope, name, ...query });
   if (type === "ring") return ["Open the ring", address("ring")];
   if (group) return ["Open the group", at("stream/group", { group })];
   if (type !== "pool" || cause === "unreadable") return undefined;
   if (state || cause === "failing") return ["Open the errors", at("pool/errors", { kind })];
-  if (cause === "no_worker" && kind) return ["Open the tasks", at("pool/tasks", { state: "queued", kind })];
+  if (cause === "no_worker" && (queue || kind))
+    return ["Open the tasks", at("pool/tasks", { state: "queued", ...(queue ? { queue } : { kind }) })];
+  if (queue) return ["Open the queue", at("pool", { queue })];
+  if (cause === "no_worker" && kinds) return ["Open the pool", at("pool")];
   if (cause === "hung")
     return ["Open the running tasks", at("pool/tasks", { state: "running", sort: "started_at" })];
   if (["key", "running", "schedule_failed", "schedule_missed"].includes(cause) && task)
@@ -30,6 +33,10 @@ function cure({ type, scope, name, cause, kind, task, schedule, group, state }) 
     return ["Open the limits", at("pool/limits")];
   return cause === "unexamined" ? ["Open the pool", at("pool")] : ["Open the workers", at("pool/workers")];
 }
+
+/** @type {(command: string, at: number) => Element} */
+const commandLine = (command, at) =>
+  html("p", {}, span("muted", at === 0 ? "Run: " : "Or: "), html("code", { class: "command" }, command));
 
 /** @param {View} problem */
 function entry(problem) {
@@ -49,6 +56,7 @@ function entry(problem) {
     ),
     html("p", {}, capital(problem.reason)),
     problem.remedy && html("p", {}, span("muted", "What to do: "), problem.remedy),
+    problem.commands.map(commandLine),
   );
 }
 

@@ -8,7 +8,7 @@ import { html, span } from "../dom.js";
 import { ownId, utc } from "../format.js";
 import { action } from "../forms.js";
 import { go } from "../page.js";
-import { badge, card, code, counts, link, table, time } from "../widgets.js";
+import { badge, card, code, counts, link, table, time, wrapping } from "../widgets.js";
 import { poolHeading } from "./pool.js";
 
 /** @param {Page} page */
@@ -27,13 +27,13 @@ export function schedulesPage(page) {
   ];
   /** @type {Column[]} */
   const columns = [
-    ["Schedule", (schedule) => schedule.name, "name"],
-    ["Tenant", (schedule) => schedule.tenant],
-    ["Kind", ({ kind }) => link(page.address("pool/tasks", { kind }), kind)],
+    ["Schedule", (schedule) => wrapping(schedule.name), "name"],
+    ["Tenant", (schedule) => schedule.tenant, "word"],
+    ["Kind", ({ kind }) => link(page.address("pool/tasks", { kind }), wrapping(kind)), "kind"],
     ["Rule", ({ rule, zone }) => [code(rule), " ", span("muted", zone)]],
     ["Next run", ({ paused, next_at }) => (paused ? badge("paused") : time(next_at))],
     counts("missed"),
-    ["Last runs, newest first", ({ runs }) => runs.map(run)],
+    ["Last runs, newest first", ({ runs }) => runs.map(run), "word"],
     [
       "Last task",
       ({ last_task: id }) => id && link(page.address("pool/task", { id }), code(ownId(id))),

@@ -30,9 +30,12 @@ function tasksOfAllPools(page, title, filter) {
     const tasks = found.tasks.map((/** @type {View} */ task) => ({ ...task, pool }));
     return { ...found, tasks, cursor: JSON.stringify(found.cursor ? [at, found.cursor] : [at + 1]) };
   };
-  /** @type {Column[]} */
-  const columns = [...taskColumns((task) => task.pool), ["Pool", (task) => fullName(task.pool)]];
   const scan = new Scan("tasks", step, () => {
+    /** @type {Column[]} */
+    const columns = [
+      ...taskColumns(scan.rows, (task) => task.pool),
+      ["Pool", (task) => fullName(task.pool), "word"],
+    ];
     update(
       region,
       card(title, table(scan.rows, columns, scan.isComplete ? "None." : "None so far."), scan.status()),

@@ -5,7 +5,7 @@
 /** @import { Page } from "../page.js" */
 import { act } from "../api.js";
 import { div, html, replace, span, update } from "../dom.js";
-import { capital, counted, duration, ownId, relative, utc } from "../format.js";
+import { capital, count, counted, duration, ownId, relative, utc } from "../format.js";
 import { action } from "../forms.js";
 import { go } from "../page.js";
 import { ENDED_STATES } from "../timeline/entries.js";
@@ -13,6 +13,9 @@ import { badge, card, code, dataBlock, facts, fullName, heading, link, time, why
 import { CHANGES, confirmChange } from "./bulk.js";
 import { editAndRetry, retry, runAgain } from "./retry.js";
 import { Timeline } from "./timeline.js";
+
+/** How many of its latest failed steps stand beside the attempts of a task. */
+const MAX_FAILED_STEPS = 5;
 
 /** @type {(page: Page, task: View, hasCheckpoints: boolean) => Content} */
 function buttons(page, task, hasCheckpoints) {
@@ -70,8 +73,18 @@ function nextStep(page, { cause, subject }) {
   );
 }
 
-/** @type {(page: Page, task: View) => Content} */
-function details(page, task) {
+/** A child whose workers have died has failed without a count. @param {View} checkpoint */
+const failuresOf = ({ failures }) => Math.max(failures, 1);
+
+/** @type {(task: View, failed: View[]) => Content} */
+function failureCounts(task, failed) {
+  if (failed.length === 0) return task.failures;
+  const ofSteps = failed.reduce((sum, checkpoint) => sum + failuresOf(checkpoint), 0);
+  return [task.failures > 0 && `${count(task.failures)} in the task, `, `${count(ofSteps)} in its steps`];
+}
+
+/** @type {(page: Page, task: View, failed: View[]) => Content} */
+function details(page, task, failed) {
   const alike = (/** @type {string} */ name) =>
     task[name] && link(page.address("pool/tasks", { [name]: task[name] }), task[name]);
   const moment = (/** @type {number | null} */ at) => at && [utc(at), span("muted", ` · ${relative(at)}`)];
@@ -87,7 +100,7 @@ function details(page, task) {
     Due: moment(task.due_at),
     Started: moment(task.started_at),
     Ended: moment(task.ended_at),
-    Failures: task.failures,
+    Failures: failureCounts(task, failed),
     Crashes: task.crashes || null,
   });
 }
@@ -102,6 +115,26 @@ function attemptBlock({ attempt, outcome, worker, host, pid, started_at, took_ms
     host && ` · ${host}, pid ${pid}`,
   );
   return [div("row", `Attempt ${attempt}`, badge(outcome), about), error && html("pre", {}, error)];
+}
+
+/** @param {View} checkpoint */
+function failedStepBlock(checkpoint) {
+  const { kind, name, error } = checkpoint;
+  const title = `${kind === "call" ? "Child" : "Step"} ${name}`;
+  const failures = span("badge amber", counted(failuresOf(checkpoint), "failure"));
+  return [div("row", span("word", title), failures), error && html("pre", {}, error)];
+}
+
+/** @type {(task: View, failed: View[]) => Content} */
+function attemptsCard(task, failed) {
+  const earlier = failed.length - MAX_FAILED_STEPS;
+  const blocks = [
+    ...task.attempts.toReversed().map(attemptBlock),
+    ...failed.slice(-MAX_FAILED_STEPS).toReversed().map(failedStepBlock),
+  ];
+  const more = earlier > 0 && span("muted", `The timeline has ${counted(earlier, "more failed step")}.`);
+  const none = task.starts > 0 ? "None has failed." : "It has not started.";
+  return card("Attempts", blocks.length > 0 ? div("padded stack", blocks, more) : div("empty", none));
 }
 
 /** @type {(name: string, data: any) => Content} */
@@ -152,15 +185,10 @@ export function taskPage(page) {
       " / ",
       link(page.address("pool/tasks", { state: task.state }), `${task.state} tasks`),
     ];
-    const attempts = task.attempts.toReversed().map(attemptBlock);
-    const noAttempt = task.starts > 0 ? "None has failed." : "It has not started.";
+    const failed = timeline.failedCheckpoints;
     update(
       summary,
-      div(
-        "columns",
-        card("Details", details(page, task)),
-        card("Attempts", attempts.length > 0 ? div("padded stack", attempts) : div("empty", noAttempt)),
-      ),
+      div("columns", card("Details", details(page, task, failed)), attemptsCard(task, failed)),
       div("region", dataCard("progress", task.progress), logCard(task)),
     );
     const badges = [badge(task.state), task.cancelling && badge("cancelling"), origin(page, task)];

@@ -10,13 +10,13 @@ import { capital, excerpt, ownId, size } from "../format.js";
 import { action, field, form, submit, valuesOf } from "../forms.js";
 import { address, go } from "../page.js";
 import { Scan } from "../scan.js";
-import { badge, code, dataText, link, table, time } from "../widgets.js";
+import { badge, code, dataText, link, table, time, wrapping } from "../widgets.js";
 import { CHANGES, changeMatching, changeSelected } from "./bulk.js";
 import { poolHeading, stateTiles } from "./pool.js";
 import { Waits } from "./waits.js";
 
-/** These fields are always shown, */
-const FIELDS = { error: "In the error", kind: "Kind", tenant: "Tenant" };
+/** These fields are always shown, the queue only in a pool that has some, */
+const FIELDS = { error: "In the error", queue: "Queue", kind: "Kind", tenant: "Tenant" };
 /** and these on request. */
 const MORE_FIELDS = {
   payload: "In the payload",
@@ -49,25 +49,42 @@ function payloadCell({ payload, state, size: bytes }) {
   return !payload.hidden && code(excerpt(dataText(payload)));
 }
 
+/** The line of a cause in Python, on the JVM and in Node. */
+const CAUSE = /^(?:caused by |Caused by: | +\[cause\]: )(.*)/gm;
+
+/** The first line may name no cause, as "fetch failed". @param {View} task */
+function errorCell({ error }) {
+  const cause = [...(error ?? "").matchAll(CAUSE)].at(-1)?.[1];
+  return [excerpt(error), cause && div("muted", "caused by ", excerpt(cause))];
+}
+
+/** If most of these tasks have failed, the error is first. @type {(tasks: View[], pool: (task: View) => Query) => Column[]} */
+export function taskColumns(tasks, pool) {
+  /** @type {Column} */
+  const error = ["Error", errorCell, "prose"];
+  const haveFailed = tasks.filter((task) => task.error).length * 2 > tasks.length;
+  const [task, kind, state, ...others] = otherColumns(pool);
+  return haveFailed ? [error, task, kind, state, ...others] : [task, kind, state, error, ...others];
+}
+
 /** @type {(pool: (task: View) => Query) => Column[]} */
-export const taskColumns = (pool) => [
+const otherColumns = (pool) => [
   [
     "Task",
     (task) => link(address("pool/task", { ...pool(task), id: task.id }), code(ownId(task.id))),
     "name",
   ],
-  ["Kind", (task) => task.kind],
+  ["Kind", (task) => wrapping(task.kind), "kind"],
   ["State", (task) => badge(task.cancelling ? "cancelling" : task.state)],
-  ["Tenant", (task) => task.tenant],
-  ["Key", (task) => task.key],
+  ["Tenant", (task) => task.tenant, "word"],
+  ["Key", (task) => task.key, "word"],
   ["Payload", payloadCell, "brief"],
   ["Starts", (task) => task.starts > 1 && task.starts, "number"],
   ["Added", (task) => time(task.enqueued_at)],
   ["Started", (task) => task.state === "running" && time(task.started_at)],
-  ["On", ({ host, pid }) => host && `${host}, pid ${pid}`],
+  ["On", ({ host, pid }) => host && `${host}, pid ${pid}`, "word"],
   ["Due", (task) => time(task.due_at)],
   ["Ended", (task) => time(task.ended_at)],
-  ["Error", (task) => excerpt(task.error), "prose"],
 ];
 
 /** Turns the heading of a column into a link that sorts by it. @type {(page: Page, column: Column) => Column} */
@@ -96,8 +113,14 @@ const typed = (element) =>
 /** @type {(page: Page, filter: Query) => HTMLFormElement} */
 function filterForm(page, filter) {
   const kinds = html("datalist", { id: "kinds" });
-  const suggest = (/** @type {View[]} */ rows) =>
-    replace(kinds, ...rows.map(({ kind }) => html("option", { value: kind })));
+  const queues = html("datalist", { id: "queues" });
+  const options = (/** @type {View[]} */ rows, /** @type {string} */ name) =>
+    [...new Set(rows.map((row) => row[name]))].map((value) => value && html("option", { value }));
+  const suggest = (/** @type {View[]} */ rows) => {
+    replace(kinds, options(rows, "kind"));
+    replace(queues, options(rows, "queue"));
+    if (queues.hasChildNodes()) element.classList.add("with-queue");
+  };
   // The search itself reports a pool that cannot be read.
   page.read("pool/kinds").then(suggest, () => {});
   const fields = (/** @type {Record<string, string>} */ labels) =>
@@ -105,7 +128,11 @@ function filterForm(page, filter) {
       const placeholder = ["since", "until"].includes(name) && "15m, or UTC date";
       return (
         !(name === "payload" && settings.hide_payloads) &&
-        field(label, name, { value: filter[name], placeholder, list: name === "kind" && "kinds" })
+        field(label, name, {
+          value: filter[name],
+          placeholder,
+          list: ["kind", "queue"].includes(name) && `${name}s`,
+        })
       );
     });
   const more = html(
@@ -117,7 +144,8 @@ function filterForm(page, filter) {
   const find = () =>
     go(page.address("pool/tasks", { state: filter.state, sort: page.query.sort, ...typed(element) }));
   const buttons = div("row", submit("Find"), link(page.address("pool/tasks"), "Clear"));
-  const element = form("card padded filter", find, fields(FIELDS), buttons, more, kinds);
+  const element = form("card padded filter", find, fields(FIELDS), buttons, more, kinds, queues);
+  if (filter.queue) element.classList.add("with-queue");
   return element;
 }
 
@@ -186,7 +214,7 @@ export function tasksPage(page) {
       : scan.rows.length > 0 && [selectAll(), bulkButtons(page, filter, [...selected])];
   const draw = () => {
     const { sort } = page.query;
-    const columns = taskColumns(() => page.object).map((column) => sortable(page, column));
+    const columns = taskColumns(scan.rows, () => page.object).map((column) => sortable(page, column));
     const none = scan.isComplete ? "No task matches." : "No task so far.";
     const notes = [scan.caveat, sort && !scan.isComplete && "only the tasks found so far are sorted"];
     update(

@@ -65,6 +65,11 @@ export class Timeline {
     return this.#stored.checkpoints.length > 0;
   }
 
+  /** The steps and children that have failed at least once. Their failures are no attempts of the task. */
+  get failedCheckpoints() {
+    return this.#stored.checkpoints.filter(({ failures, state }) => failures > 0 || state === "failed");
+  }
+
   /** @param {View} task */
   async refresh(task) {
     const mark = [task.state, task.enqueued_at, task.ended_at].join();

@@ -4,10 +4,21 @@
 /** @import { Page } from "../page.js" */
 /** @import { Column } from "../widgets.js" */
 import { act } from "../api.js";
-import { html } from "../dom.js";
+import { div, html } from "../dom.js";
+import { counted } from "../format.js";
 import { action, ask, submit } from "../forms.js";
-import { badge, card, code, link, table, time } from "../widgets.js";
+import { badge, card, code, link, table, time, wrapping } from "../widgets.js";
 import { poolHeading } from "./pool.js";
+
+/** A worker of Django has hundreds of kinds. More than these are behind a click. */
+const MAX_OPEN_KINDS = 3;
+
+/** @param {string[]} kinds */
+function kindList(kinds) {
+  const lines = kinds.map((kind) => div("", wrapping(kind)));
+  if (kinds.length <= MAX_OPEN_KINDS) return lines;
+  return html("details", {}, html("summary", {}, counted(kinds.length, "kind")), lines);
+}
 
 /** @param {Page} page */
 export function workersPage(page) {
@@ -34,13 +45,13 @@ export function workersPage(page) {
       ],
       "name",
     ],
-    ["Host", (worker) => worker.host],
+    ["Host", (worker) => worker.host, "word"],
     ["Pid", (worker) => worker.pid],
     ["Version", (worker) => worker.version],
     ["Group", (worker) => worker.group],
     ["Started", (worker) => time(worker.started_at)],
-    ["Running", load, "name"],
-    ["Kinds", (worker) => worker.kinds.join(", "), "prose"],
+    ["Running", load],
+    ["Kinds", (worker) => kindList(worker.kinds), "prose"],
     ["", (worker) => !worker.draining && action("Drain", () => drain(worker)), "actions"],
   ];
   const none = "There are no workers, so no task can start.";

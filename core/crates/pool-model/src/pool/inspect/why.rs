@@ -347,7 +347,7 @@ fn no_worker(task: &Task, workers: &[WorkerStatus]) -> Why {
     } else if kinds.contains(&*task.spec.kind) {
         format!("no worker handles version {version} of the kind {kind}")
     } else {
-        let known: Vec<_> = kinds.iter().take(8).map(|kind| quoted(kind)).collect();
+        let known: Vec<_> = most_alike(&task.spec.kind, &kinds).into_iter().map(quoted).collect();
         let more = if kinds.len() > known.len() { " and more" } else { "" };
         format!("no worker handles the kind {kind}; they handle {}{more}", known.join(", "))
     };
@@ -359,6 +359,20 @@ fn no_worker(task: &Task, workers: &[WorkerStatus]) -> Why {
         reason,
         format!("start a worker{group} that handles the kind {kind}{version}"),
     )
+}
+
+/// The few kinds that show best whether this one is misspelt, or in another queue: they begin or end as it does.
+fn most_alike<'a>(kind: &str, kinds: &std::collections::BTreeSet<&'a str>) -> Vec<&'a str> {
+    const SHOWN_KINDS: usize = 3;
+    let shared_bytes = |other: &str| {
+        let start = kind.bytes().zip(other.bytes()).take_while(|(own, other)| own == other);
+        let end = kind.bytes().rev().zip(other.bytes().rev()).take_while(|(own, other)| own == other);
+        start.count() + end.count()
+    };
+    let mut alike: Vec<&str> = kinds.iter().copied().collect();
+    alike.sort_by_cached_key(|other| std::cmp::Reverse(shared_bytes(other)));
+    alike.truncate(SHOWN_KINDS);
+    alike
 }
 
 fn busy(task: &Task, context: &WaitContext, able: &[&WorkerStatus], has_capacity: bool) -> Why {
