@@ -171,7 +171,7 @@ fn a_lost_answer_adds_no_second_task_after_the_first_is_deleted() {
             database.pause(9, ms(1_000));
             sleep(ms(500)).await;
             let done = theirs.tasks(TaskState::Done, 1).await.unwrap();
-            theirs.task(&done[0].id).unwrap().delete().await.unwrap();
+            done[0].0.delete().await.unwrap();
         };
         tokio::join!(tasks.enqueue("k", "x"), delete).0.unwrap();
         assert_eq!(started.recv().await.unwrap(), "x");
@@ -189,8 +189,8 @@ fn a_count_behind_a_large_transaction_has_the_acknowledged_task_or_fails() {
             is_committed_first.then(commit);
             let added = tasks.enqueue("other", "").await;
             (!is_committed_first).then(commit);
-            if let (Ok(_), Ok(counts)) = (added, tasks.counts().await) {
-                assert!(counts.iter().any(|count| count.kind == "other"), "{size}");
+            if let (Ok(_), Ok(info)) = (added, tasks.info().await) {
+                assert!(info.kinds.iter().any(|it| it.kind == "other"), "{size}");
             }
         });
     }

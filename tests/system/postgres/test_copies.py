@@ -4,6 +4,8 @@ import sys
 from pathlib import Path
 
 import ponos.sync
+import psycopg
+import pytest
 from observed import metric
 from ponos_testing.postgres import run
 from ponos_testing.programs import postgres_bin

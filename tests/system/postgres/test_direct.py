@@ -100,9 +100,7 @@ def test_a_lost_answer_adds_no_second_task_after_the_first_is_deleted(db, worker
 
 def test_an_insert_that_was_settled_as_lost_stores_nothing_later(db, worker):
     deadline = db.value("SELECT ponos.clock() + 600000")
-    insert = (
-        """SELECT (ponos.add_direct_requests(ponos.run(), %s, %s, '{}', '{}', true, '{}', '{}', '{}'))[1]"""
-    )
+    insert = """SELECT (ponos.add_direct_requests(ponos.run(), %s, %s, '{}', '{}', true, '{o}', '{0}', '{d}'))[1]"""
     settle = "SELECT ponos.settle_insert(%s, %s)"
     until(lambda: db.value(insert, deadline, 1) == 0, "an applier")
     assert [db.value(settle, deadline, receipt) for receipt in (1, 2, 1, 2)] == [True, False, True, False]

@@ -176,6 +176,8 @@ def test_each_table_has_a_primary_key_so_a_publication_of_all_tables_breaks_noth
     run_one_by_one(db, 2)
 
 
-def test_the_check_sees_that_vacuum_is_off_for_one_table(db, client):
-    db.rows("ALTER TABLE ponos.inbox SET (autovacuum_enabled = off)")
-    assert "autovacuum is off for a table" in finding(client, "vacuum").message
+def test_the_check_sees_that_vacuum_is_off_for_one_table(own_db):
+    db = own_db("autovacuum=on")
+    with ponos.sync.open(db.url()) as client:
+        db.rows("ALTER TABLE ponos.inbox SET (autovacuum_enabled = off)")
+        assert "autovacuum is off for a table" in finding(client, "vacuum").message

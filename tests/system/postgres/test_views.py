@@ -217,7 +217,7 @@ def test_a_diverged_workflow_has_its_own_state(db, client):
     step = ["charge"]
 
     def order(job):
-        job.step(step[0], lambda: b"")
+        job.once(step[0], lambda: b"")
         step[0] = "charge card"
         job.postpone(0.01)
 

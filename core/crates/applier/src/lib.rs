@@ -18,6 +18,7 @@ mod client;
 mod clock;
 mod draft;
 mod driver;
+mod inserts;
 #[cfg(any(test, feature = "testkit"))]
 pub mod model;
 mod offers;

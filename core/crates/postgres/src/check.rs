@@ -208,7 +208,7 @@ fn writes(info: &DatabaseInfo, obstacles: &Obstacles) -> Option<Judgement> {
             "turn default_transaction_read_only off; hosted services turn it on when the disk is full";
         return Some((Severity::Danger, "the database is read-only".into(), remedy));
     }
-    obstacles.lasting().map(|cause| (Severity::Danger, cause.message().to_owned(), ""))
+    obstacles.worth_reporting().map(|cause| (Severity::Danger, cause.message().to_owned(), ""))
 }
 
 fn doubtful_skip(task: &str) -> Judgement {

@@ -43,6 +43,11 @@ impl Obstacles {
         self.lasting().or_else(|| self.0.get::<_, Option<i32>>("committer").map(slow))
     }
 
+    /// As [`Obstacles::any`], but a commit counts only when clients have stopped waiting for it.
+    pub(crate) fn worth_reporting(&self) -> Option<Error> {
+        if self.0.get("is_commit_stuck") { self.any() } else { self.lasting() }
+    }
+
     /// Stands for the transaction whose lock stops all commits.
     pub(crate) fn blocking_transaction(&self) -> Option<u64> {
         self.0.get::<_, Option<i64>>("blocking_transaction").map(i64::cast_unsigned)

@@ -18,6 +18,7 @@ SELECT
     blocker.relname::text AS locked_table, blocker.pid AS blocker, blocker.application_name AS blocker_name,
     CASE WHEN blocker.relname IN ('commits', 'rows') THEN hashtextextended(blocker.virtualtransaction, 0) END AS blocking_transaction,
     committer.pid AS committer,
+    coalesce(date_part('epoch', now() - committer.query_start) * 1000 >= MAX_BUSY_MS, false) AS is_commit_stuck,
     IS_SUBSCRIBED AS is_subscribed,
     waits_for_replica,
     waits_for_replica AND (committer.wait_event IS NOT DISTINCT FROM 'SyncRep' OR NOT EXISTS (SELECT FROM pg_stat_replication)) AS lacks_replica,
