@@ -53,7 +53,9 @@ async def main(url: str, seconds: float, is_declared: bool) -> None:
 
     async with ponos.open(url) as client:
         pool = await client.pool("durable", codec=ponos.json)
-        async with pool.work({"steps": steps, "waits": waits}, concurrency=max(measure.AT_ONCE)):
+        defaults: dict[str, ponos.KindOptions] = {"steps": {"workflow": True}} if is_declared else {}
+        handlers = {"steps": steps, "waits": waits}
+        async with pool.work(handlers, concurrency=max(measure.AT_ONCE), defaults=defaults):
             await measure.functions(run, seconds)
             await measure.signals("signal_lingering", partial(signal, False), seconds)
             await measure.signals("signal_suspended", partial(signal, True), seconds)
@@ -61,6 +63,7 @@ async def main(url: str, seconds: float, is_declared: bool) -> None:
 
 parser = measure.parser()
 parser.add_argument("--engine", choices=["redis", "postgres"], default="redis")
+parser.add_argument("--declared", action="store_true", help="the function with steps is a declared workflow")
 options = parser.parse_args()
 with servers.redis() if options.engine == "redis" else servers.postgres() as address:
-    asyncio.run(main(address, options.seconds))
+    asyncio.run(main(address, options.seconds, options.declared))

@@ -135,7 +135,8 @@ class Batch(batch.Batch):
         case, state = self.cases[number], self.tasks[number].info().state
         if state == "diverged":
             has_run = any(event.what == "run" for event in case.events[case.index_of("mend") :])
-            if "mend" in self.marks and not has_run:
+            # The state lasts until the mended run has caught up.
+            if "mend" in self.marks and not (has_run and case.program.breaks_rules):
                 return False
             self.diverged.add(number)
         if state == "waiting":
