@@ -31,8 +31,16 @@ async fn worker(pool: &Pool, kinds: &[&str]) -> Worker {
     pool.work(kinds.iter().fold(Handlers::new(), |handlers, kind| handlers.on(kind, handle))).await.unwrap()
 }
 
-fn problems(site: &Site, options: &str) -> Value {
+fn entries(site: &Site, options: &str) -> Vec<Value> {
     serde_json::from_str(&run(&site.server.url(), &format!("doctor --json {options}")).out).unwrap()
+}
+
+/// The first entry of each problem.
+fn problems(site: &Site, options: &str) -> Value {
+    entries(site, options)
+        .into_iter()
+        .filter(|it| it["kinds"][0].is_null() || it["kinds"][0] == it["kind"])
+        .collect()
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -68,6 +76,7 @@ async fn kinds_without_a_worker_are_one_problem_unless_they_need_another_version
     options.version = 2;
     pool.enqueue_with("bill", "", options).await.unwrap();
     let problems = problems(&site, "");
+    assert_eq!(column(&entries(&site, "").into(), "kind"), ["email:digest", "email:send", "bill"]);
     assert_eq!(column(&problems, "kinds"), [json!(["email:digest", "email:send"]), Value::Null]);
     assert_eq!(column(&problems, "commands"), [json!([]), json!([])]);
     assert!(problems[1]["remedy"].as_str().unwrap().ends_with("in version 2"), "{problems}");
