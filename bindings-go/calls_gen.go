@@ -688,6 +688,8 @@ func (m *Multistore[T]) Decode(entry StoreEntry) (T, error) {
 //   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
 //     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+//   - [ReuseID]: its TaskID is free again when the task that has it has ended. That one is then deleted, also if it is a
+//     dead letter. Only Enqueue takes this. Default: the id is taken for as long as its task is kept.
 func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options ...TaskOption) (*Task[T], error) {
 	add := func(ctx context.Context, options []TaskOption) (*Task[T], error) {
 		encoded, err := p.of("pool.enqueue").Encode(payload)
@@ -748,6 +750,8 @@ func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options .
 //   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
 //     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+//   - [ReuseID]: its TaskID is free again when the task that has it has ended. That one is then deleted, also if it is a
+//     dead letter. Only Enqueue takes this. Default: the id is taken for as long as its task is kept.
 func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, options ...TaskOption) (Batch, error) {
 	add := func(ctx context.Context, options []TaskOption) (Batch, error) {
 		encoded, err := convert(payloads, p.of("pool.enqueue_many").Encode)
@@ -807,6 +811,8 @@ func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, op
 //   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
 //     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+//   - [ReuseID]: its TaskID is free again when the task that has it has ended. That one is then deleted, also if it is a
+//     dead letter. Only Enqueue takes this. Default: the id is taken for as long as its task is kept.
 func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, then string, thenPayload T, options ...TaskOption) (Batch, error) {
 	add := func(ctx context.Context, options []TaskOption) (Batch, error) {
 		encoded, err := convert(payloads, p.of("pool.enqueue_batch").Encode)
@@ -865,12 +871,16 @@ func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, t
 //   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
 //     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+//   - [ReuseID]: its TaskID is free again when the task that has it has ended. That one is then deleted, also if it is a
+//     dead letter. Only Enqueue takes this. Default: the id is taken for as long as its task is kept.
 //   - [ThenPriority]: the Priority of the last task. Default: that of the batch.
 //   - [ThenVersion]: the Version of the last task. Default: that of the batch.
 //   - [ThenKey]: the Key of the last task. Default: none.
 //   - [ThenDelay]: the Delay of the last task, from now on. Default: no delay.
 //   - [ThenExpires]: the Expires of the last task, from now on. Default: no limit.
 //   - [ThenPark]: the last task is parked when its retries are used up.
+//   - [ThenNeedsSuccess]: the last task starts only when all others are done. It waits while one is a dead letter, and is
+//     cancelled with one that is cancelled or dropped. Default: it starts however they have ended.
 func (p *Pool[T]) EnqueueBatchWith(ctx context.Context, kind string, payloads []T, then string, thenPayload T, options ...ThenOption) (Batch, error) {
 	add := func(ctx context.Context, options []TaskOption) (Batch, error) {
 		encoded, err := convert(payloads, p.of("pool.enqueue_batch_with").Encode)
@@ -1068,6 +1078,8 @@ func (p *Pool[T]) Stop(ctx context.Context, key string, options ...TenantOption)
 //   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
 //     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+//   - [ReuseID]: its TaskID is free again when the task that has it has ended. That one is then deleted, also if it is a
+//     dead letter. Only Enqueue takes this. Default: the id is taken for as long as its task is kept.
 //   - [Cron]: a cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for
 //     seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily" or "@every
 //     90s".
@@ -1270,6 +1282,8 @@ func (p *Pool[T]) Shutdown(ctx context.Context) error {
 //   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
 //     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+//   - [ReuseID]: its TaskID is free again when the task that has it has ended. That one is then deleted, also if it is a
+//     dead letter. Only Enqueue takes this. Default: the id is taken for as long as its task is kept.
 func (p *Pool[T]) EnqueueStatement(ctx context.Context, kind string, payload T, options ...TaskOption) (Statement, error) {
 	add := func(ctx context.Context, options []TaskOption) (Statement, error) {
 		encoded, err := p.of("pool.enqueue_statement").Encode(payload)
@@ -1625,6 +1639,8 @@ func (p *Pool[T]) Drain(ctx context.Context, worker string) error {
 //   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
 //     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+//   - [ReuseID]: its TaskID is free again when the task that has it has ended. That one is then deleted, also if it is a
+//     dead letter. Only Enqueue takes this. Default: the id is taken for as long as its task is kept.
 func (p *Pool[T]) EnqueueAndNotify(ctx context.Context, kind string, payload T, name string, message T, options ...TaskOption) (*Task[T], error) {
 	add := func(ctx context.Context, options []TaskOption) (*Task[T], error) {
 		encoded, err := p.of("pool.enqueue_and_notify").Encode(payload)
@@ -3073,6 +3089,8 @@ func (j *Job[T]) Log(ctx context.Context, text string) error {
 //   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
 //     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+//   - [ReuseID]: its TaskID is free again when the task that has it has ended. That one is then deleted, also if it is a
+//     dead letter. Only Enqueue takes this. Default: the id is taken for as long as its task is kept.
 func (j *Job[T]) Enqueue(ctx context.Context, kind string, payload T, options ...TaskOption) (string, error) {
 	add := func(ctx context.Context, options []TaskOption) (string, error) {
 		encoded, err := j.of("job.enqueue").Encode(payload)
@@ -3283,6 +3301,8 @@ func (j *Job[T]) First(ctx context.Context, name string, among []string, options
 //   - [RetryAfterMax]: the longest pause after a failure. The two pauses are one setting: a task that names one gets
 //     neither from its kind. Default: 5 min, or RetryAfter if that is longer.
 //   - [Detached]: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+//   - [ReuseID]: its TaskID is free again when the task that has it has ended. That one is then deleted, also if it is a
+//     dead letter. Only Enqueue takes this. Default: the id is taken for as long as its task is kept.
 func (j *Job[T]) Start(ctx context.Context, name string, kind string, payload T, options ...TaskOption) (string, error) {
 	add := func(ctx context.Context, options []TaskOption) (string, error) {
 		encoded, err := j.of("job.start").Encode(payload)

@@ -6,6 +6,8 @@ import (
 	"context"
 	"errors"
 	"time"
+
+	"github.com/ponos-dev/ponos-go/internal/tracing"
 )
 
 // Once calls run and stores its result as a checkpoint. Each later run of the task gets the stored result, and does not
@@ -128,6 +130,19 @@ func (o onceCall[R]) begin(ctx context.Context) (hasToRun bool, _ error) {
 	return false, &Error{Kind: ErrConflict, Operation: "job.once", Object: o.job.Kind(), Message: conflict}
 }
 
+// observed calls the function in a span, if the handler has one.
+func (o onceCall[R]) observed(ctx context.Context) (result R, err error) {
+	step, isTraced := ctx.Value(tracing.StepKey{}).(tracing.Step)
+	if !isTraced {
+		return o.run(ctx)
+	}
+	err = step(ctx, o.name, func(ctx context.Context) (err error) {
+		result, err = o.run(ctx)
+		return err
+	})
+	return result, err
+}
+
 // try calls the function, and tells the core exactly once how it has ended: until then the task cannot be suspended.
 func (o onceCall[R]) try(ctx context.Context) (isStored bool, _ error) {
 	isTold := false
@@ -142,7 +157,7 @@ func (o onceCall[R]) try(ctx context.Context) (isStored bool, _ error) {
 		limited, release = context.WithTimeout(ctx, *o.Timeout)
 		defer release()
 	}
-	result, failure := o.run(limited)
+	result, failure := o.observed(limited)
 	// Only the language knows that the caller was canceled.
 	if failure != nil && ctx.Err() != nil {
 		return false, failure

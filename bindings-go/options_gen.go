@@ -1081,6 +1081,10 @@ func RetryAfterMax(d time.Duration) JobOption { return option{"retry_after_max",
 // Detached: as a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
 func Detached() TaskOption { return option{"detached", true} }
 
+// ReuseID: its TaskID is free again when the task that has it has ended. That one is then deleted, also if it is a dead
+// letter. Only Enqueue takes this. Default: the id is taken for as long as its task is kept.
+func ReuseID() TaskOption { return option{"reuse_id", true} }
+
 // ThenPriority: the Priority of the last task. Default: that of the batch.
 func ThenPriority(n int) ThenOption { return option{"then_priority", n} }
 
@@ -1098,6 +1102,10 @@ func ThenExpires(d time.Duration) ThenOption { return option{"then_expires", d} 
 
 // ThenPark: the last task is parked when its retries are used up.
 func ThenPark() ThenOption { return option{"then_park", true} }
+
+// ThenNeedsSuccess: the last task starts only when all others are done. It waits while one is a dead letter, and is
+// cancelled with one that is cancelled or dropped. Default: it starts however they have ended.
+func ThenNeedsSuccess() ThenOption { return option{"then_needs_success", true} }
 
 // WaitForStart: how long the call waits for a worker to start it; WaitReady of its task also waits for its handler.
 // After a timeout it is still stored, and starts later. Default: the call returns as soon as it is stored.

@@ -149,18 +149,28 @@ func (j *Job[T]) declineIfUnreadable(failure error) {
 	}
 }
 
-// encodeResult gives the task up if the codec fails: a retry would repeat work that has succeeded, and return the same.
+const unencodable = "its result cannot be encoded: "
+
+// encodeResult gives the task up if the codec fails on a result that someone reads: a retry would repeat work that has succeeded, and return the same.
 func (j *Job[T]) encodeResult(op string, result T) (encoded []byte, err error) {
 	err = errGone // after runtime.Goexit
 	defer func() {
 		if failure := cmp.Or(recover(), any(err)); failure != nil {
-			reason := "its result cannot be encoded: " + storable(failure)
-			encoded, err = nil, j.GiveUp(reason)
+			reason := unencodable + storable(failure)
+			var isGivenUp bool
+			encoded = nil
+			if isGivenUp, err = j.refuseResult(failure); !isGivenUp {
+				return
+			}
 			defer func() { recover() }() // a panic of the logger must not bring a retry
 			slog.Default().Error("ponos: a task is given up", "given", j.String(), "error", reason)
 		}
 	}()
 	return j.of(op).Encode(result)
+}
+
+func (j *Job[T]) refuseResult(failure any) (isGivenUp bool, err error) {
+	return do(context.Background(), j.handle, "job.refuse_result", (*answer).flag, storable(failure))
 }
 
 func (p *Pool[T]) readTask(a *answer) *Task[T] {

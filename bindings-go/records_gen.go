@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "61dd95b87e010933"
+var schema = "63a61d6f1e16c3e0"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -887,7 +887,7 @@ type ErrorGroup struct {
 	Kind string
 	// State: their state.
 	State TaskState
-	// ErrorPattern: the first line of their errors, with "…" for numbers, ids and addresses. A filter takes it as
+	// ErrorPattern: the first line of their errors and its cause, with "…" for what varies. A filter takes it as
 	// ErrorPattern.
 	ErrorPattern string
 	// Tasks: the number of these tasks.

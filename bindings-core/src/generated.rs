@@ -58,20 +58,17 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         }
         "client.pool" => &Operation { name: "client.pool", writes: false, local: false, begin: client_pool },
         "client.destroy_map" => {
-            &Operation { name: "client.destroy_map", writes: false, local: false, begin: client_destroy_map }
+            &Operation { name: "client.destroy_map", writes: true, local: false, begin: client_destroy_map }
         }
         "client.destroy_stream" => &Operation {
             name: "client.destroy_stream",
-            writes: false,
+            writes: true,
             local: false,
             begin: client_destroy_stream,
         },
-        "client.destroy_pool" => &Operation {
-            name: "client.destroy_pool",
-            writes: false,
-            local: false,
-            begin: client_destroy_pool,
-        },
+        "client.destroy_pool" => {
+            &Operation { name: "client.destroy_pool", writes: true, local: false, begin: client_destroy_pool }
+        }
         "client.close" => {
             &Operation { name: "client.close", writes: false, local: false, begin: client_close }
         }
@@ -304,6 +301,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "pool.release", writes: false, local: false, begin: pool_release }
         }
         "pool.close" => &Operation { name: "pool.close", writes: false, local: false, begin: pool_close },
+        "pool.check_enqueue" => {
+            &Operation { name: "pool.check_enqueue", writes: false, local: true, begin: pool_check_enqueue }
+        }
         "pool.info" => &Operation { name: "pool.info", writes: false, local: false, begin: pool_info },
         "pool.find" => &Operation { name: "pool.find", writes: false, local: false, begin: pool_find },
         "pool.error_groups" => {
@@ -769,6 +769,21 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "job.keep" => &Operation { name: "job.keep", writes: false, local: true, begin: job_keep },
         "job.kept" => &Operation { name: "job.kept", writes: false, local: true, begin: job_kept },
         "job.give_up" => &Operation { name: "job.give_up", writes: false, local: true, begin: job_give_up },
+        "job.refuse_result" => {
+            &Operation { name: "job.refuse_result", writes: false, local: true, begin: job_refuse_result }
+        }
+        "job.failure_of_return" => &Operation {
+            name: "job.failure_of_return",
+            writes: false,
+            local: true,
+            begin: job_failure_of_return,
+        },
+        "job.is_last_attempt" => {
+            &Operation { name: "job.is_last_attempt", writes: false, local: true, begin: job_is_last_attempt }
+        }
+        "job.retry_after" => {
+            &Operation { name: "job.retry_after", writes: false, local: true, begin: job_retry_after }
+        }
         "job.decline" => &Operation { name: "job.decline", writes: false, local: true, begin: job_decline },
         "job.postpone" => {
             &Operation { name: "job.postpone", writes: false, local: true, begin: job_postpone }
@@ -1668,6 +1683,14 @@ fn pool_release(on: &Object, _: &mut Args) -> Result<Begun> {
 fn pool_close(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Pool = target(on)?;
     Ok(waits(on.close()))
+}
+
+fn pool_check_enqueue(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    let kind = args.take("the kind")?;
+    let payload = args.take("the payload")?;
+    let options = args.options()?;
+    Ok(Begun::Ready(on.check_enqueue(kind, payload, options)?.into()))
 }
 
 fn pool_info(on: &Object, _: &mut Args) -> Result<Begun> {
@@ -2871,6 +2894,29 @@ fn job_give_up(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(Begun::Ready(on.give_up(reason)?.into()))
 }
 
+fn job_refuse_result(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let cause = args.take("the cause")?;
+    Ok(Begun::Ready(on.refuse_result(cause)?.into()))
+}
+
+fn job_failure_of_return(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let result_bytes = args.take("the result_bytes")?;
+    Ok(Begun::Ready(on.failure_of_return(result_bytes)?.into()))
+}
+
+fn job_is_last_attempt(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.is_last_attempt()?.into()))
+}
+
+fn job_retry_after(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let delay = args.take("delay")?;
+    Ok(Begun::Ready(on.retry_after(delay)?.into()))
+}
+
 fn job_decline(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let reason = args.take("the reason")?;
@@ -3249,6 +3295,7 @@ impl Options for api::ChildOptions {
         ("keep_result", None),
         ("retry_after_max", None),
         ("detached", None),
+        ("reuse_id", None),
         ("timeout", None),
     ];
 
@@ -3958,6 +4005,7 @@ impl Options for api::ScheduleOptions {
         ("keep_result", None),
         ("retry_after_max", None),
         ("detached", None),
+        ("reuse_id", None),
         ("cron", None),
         ("zone", None),
         ("skip_missing_hour", None),
@@ -4164,6 +4212,7 @@ impl Options for api::TaskOptions {
         ("keep_result", None),
         ("retry_after_max", None),
         ("detached", None),
+        ("reuse_id", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -4194,6 +4243,7 @@ impl Options for api::TaskOptions {
             keep_result: args.option("keep_result")?,
             retry_after_max: args.option("retry_after_max")?,
             detached: args.option("detached")?,
+            reuse_id: args.option("reuse_id")?,
         })
     }
 }
@@ -4234,12 +4284,14 @@ impl Options for api::ThenOptions {
         ("keep_result", None),
         ("retry_after_max", None),
         ("detached", None),
+        ("reuse_id", None),
         ("then_priority", None),
         ("then_version", None),
         ("then_key", None),
         ("then_delay", None),
         ("then_expires", None),
         ("then_park", None),
+        ("then_needs_success", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -4251,6 +4303,7 @@ impl Options for api::ThenOptions {
             then_delay: args.option("then_delay")?,
             then_expires: args.option("then_expires")?,
             then_park: args.option("then_park")?,
+            then_needs_success: args.option("then_needs_success")?,
         })
     }
 }

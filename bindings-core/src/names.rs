@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "61dd95b87e010933";
+pub(crate) const SCHEMA: &str = "63a61d6f1e16c3e0";
 
 /// The options whose names in Go are more than a change of case.
 pub(crate) const GO_NAMES: &[(&str, &str)] = &[
@@ -13,6 +13,7 @@ pub(crate) const GO_NAMES: &[(&str, &str)] = &[
     ("moves", "Moving"),
     ("order", "InOrder"),
     ("overlap", "Overlapping"),
+    ("reuse_id", "ReuseID"),
     ("sliding_ttl", "SlidingTTL"),
     ("task_id", "TaskID"),
     ("ttl", "TTL"),
@@ -147,6 +148,7 @@ pub(crate) const NAMES: &[&str] = &[
     "repeat_double_hour",
     "replay",
     "retries",
+    "reuse_id",
     "running",
     "scan",
     "schedule_version",
@@ -168,6 +170,7 @@ pub(crate) const NAMES: &[&str] = &[
     "tenant",
     "tenants",
     "then_key",
+    "then_needs_success",
     "then_park",
     "then_priority",
     "then_version",

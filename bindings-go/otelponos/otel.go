@@ -12,6 +12,7 @@ import (
 	ponos "github.com/ponos-dev/ponos-go"
 	"github.com/ponos-dev/ponos-go/internal/tracing"
 	"go.opentelemetry.io/otel/attribute"
+	"go.opentelemetry.io/otel/trace"
 )
 
 const (
@@ -21,7 +22,7 @@ const (
 	attemptKey = attribute.Key("messaging.ponos.attempt")
 )
 
-// Instrument returns the same pool with a span around each enqueue and each handler.
+// Instrument returns the same pool with a span around each enqueue, handler and step.
 func Instrument[T any](pool *ponos.Pool[T]) *ponos.Pool[T] {
 	return pool.With(ponos.Middleware[T]{
 		Enqueue: func(ctx context.Context, request ponos.EnqueueRequest[T], next ponos.EnqueueNext) error {
@@ -34,8 +35,13 @@ func Instrument[T any](pool *ponos.Pool[T]) *ponos.Pool[T] {
 		Handler: func(next ponos.TaskHandler[T]) ponos.TaskHandler[T] {
 			return func(ctx context.Context, job *ponos.Job[T]) (result T, err error) {
 				handle := func(ctx context.Context) (err error) {
-					result, err = next(ctx, job)
-					return err
+					if result, err = next(context.WithValue(ctx, tracing.StepKey{}, tracing.Step(step)), job); err != nil {
+						return err
+					}
+					if reason := tracing.Failure(job, result); reason != "" {
+						fail(trace.SpanFromContext(ctx), "task_failed", reason)
+					}
+					return nil
 				}
 				err = process(ctx, pool.Name(), job.Headers(), handle,
 					idKey.String(job.ID()), kindKey.String(job.Kind()), attemptKey.Int(job.Attempt()))

@@ -58,8 +58,15 @@ func inSpan(ctx context.Context, operation string, kind trace.SpanKind, name str
 		attribute.String("messaging.operation.type", operation),
 		attribute.String("messaging.destination.name", name),
 	)
-	ctx, span := otel.Tracer("ponos").Start(ctx, operation+" "+name,
-		trace.WithSpanKind(kind), trace.WithLinks(links...), trace.WithAttributes(attributes...))
+	return record(ctx, operation+" "+name, work, trace.WithSpanKind(kind), trace.WithLinks(links...), trace.WithAttributes(attributes...))
+}
+
+func step(ctx context.Context, name string, try func(context.Context) error) error {
+	return record(ctx, "step "+name, try, trace.WithAttributes(attribute.String("messaging.ponos.step", name)))
+}
+
+func record(ctx context.Context, name string, work func(context.Context) error, options ...trace.SpanStartOption) error {
+	ctx, span := otel.Tracer("ponos").Start(ctx, name, options...)
 	defer span.End()
 	hasReturned := false
 	defer func() {

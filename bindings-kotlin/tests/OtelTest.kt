@@ -60,6 +60,20 @@ class OtelTest {
 
     @Test
     @Tag("pool")
+    fun `a step has a span, and a task that is given up has failed`() = story { client ->
+        val pool = client.working { job ->
+            job.once("reserve") { 1 }
+            job.giveUp("no stock")
+            null
+        }
+        pool.enqueue("send", "")
+        val processed = spans("process mails").single()
+        assertEquals(processed.spanId, spans("step reserve").single().parentSpanId)
+        assertEquals(listOf("task_failed", "no stock"), listOf(processed["error.type"], processed.status.description))
+    }
+
+    @Test
+    @Tag("pool")
     fun `tasks keep the context that their caller gave`() = story { client ->
         val pool = client.working { null }
         enqueue(pool, "send", count = 2, headers = given) { pool.enqueueMany("send", listOf("", ""), headers = it) }

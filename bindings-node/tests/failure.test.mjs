@@ -148,3 +148,34 @@ for (const setter of ["handler", "middleware"]) {
     assert.deepEqual(inherited.filter(Boolean), []);
   });
 }
+
+for (const [what, result] of [
+  ["cannot be encoded", new Map([["ann", 1n]])],
+  ["is too large", "x".repeat(16 << 20)],
+]) {
+  for (const [whose, workOptions, taskOptions] of [
+    ["task", {}, { keepResult: false }],
+    ["kind", { defaults: { odd: { keepResult: false } } }, {}],
+  ]) {
+    test(`a result that ${what} is no failure if its ${whose} keeps none`, LIMIT, async (context) => {
+      const client = await open("memory://");
+      context.after(() => client.close());
+      const pool = await client.pool("p", { codec: json() });
+      const heard = [];
+      await pool.work({ odd: () => result }, { ...workOptions, onError: (error) => heard.push(error) });
+      const task = await pool.enqueue("odd", null, taskOptions);
+      assert.equal(await task.result(), undefined);
+      assert.deepEqual(heard, []);
+    });
+  }
+}
+
+test("a result that is not kept has to be encoded for a task that follows", LIMIT, async (context) => {
+  const client = await open("memory://");
+  context.after(() => client.close());
+  const pool = await client.pool("p", { codec: json() });
+  const task = await pool.enqueue("odd", null, { keepResult: false });
+  await pool.enqueue("next", null, { after: [task.id] });
+  await pool.work({ odd: () => 1n }, { onError: () => {} });
+  await assert.rejects(task.result(), /cannot be encoded/);
+});

@@ -3,7 +3,7 @@
 import { AsyncResource } from "node:async_hooks";
 import { setImmediate } from "node:timers";
 import { blame } from "./blame.js";
-import { show, wellFormed } from "./checks.js";
+import { show } from "./checks.js";
 import type { Values } from "./codec.js";
 import { CONFIGURABLE, later } from "./data.js";
 import { type Failure, PonosError, thrown } from "./error.js";
@@ -14,7 +14,9 @@ import type { Handle } from "./handle.js";
 import { Held, NATIVE, VALUES } from "./held.js";
 import { StreamEvent, unpackItems } from "./item.js";
 import { asHandled } from "./kind_codecs.js";
+import { reportReturn, reportThrow } from "./outcome.js";
 import { type CallOptions, call, onAbort, read } from "./queue.js";
+import { encodedResult, refuseResult } from "./result.js";
 import { Delivery } from "./sink.js";
 import { isSuspension, onSuspension } from "./suspension.js";
 import { handlerSignals } from "./waits.js";
@@ -53,6 +55,7 @@ type Handlers = Record<string, (given: never, context: HandlerContext) => unknow
 /** The options that all calls with handlers have. */
 interface LoopOptions extends CallOptions {
   onError?: ((error: unknown, given: never) => void) | undefined;
+  retryIf?: ((error: unknown, job: never) => boolean | Promise<boolean>) | undefined;
 }
 
 /** @internal Checks that all handlers are functions. */
@@ -135,6 +138,7 @@ export abstract class Handled extends Held<unknown> {
   readonly #kind: "serving" | "worker";
   readonly #handlers: Handlers;
   readonly #onError: (error: unknown, given: never) => void;
+  readonly #retryIf: LoopOptions["retryIf"];
   /** Makes the argument of a handler of an event or a job. */
   readonly #view: (given: object) => never;
   /** The running handlers, by the number of the call. */
@@ -150,12 +154,13 @@ export abstract class Handled extends Held<unknown> {
     values: Values<unknown>,
     kind: "serving" | "worker",
     handlers: Handlers,
-    { signal, onError }: LoopOptions,
+    { signal, onError, retryIf }: LoopOptions,
     View?: typeof Command,
   ) {
     super(native, values);
     this.#kind = kind;
     this.#handlers = handlers;
+    this.#retryIf = retryIf;
     this.#view = (given) => (View && given instanceof Job ? new View(given[NATIVE], values) : given) as never;
     this.#onError = onError
       ? (error, given) => onError(error, this.#view(given))
@@ -213,39 +218,62 @@ export abstract class Handled extends Held<unknown> {
       });
     }
     let end: unknown = number;
-    let hasReturned = false;
     try {
       const context = contextOf(given, stop, () => this.#running.has(number));
       const result = await this.#handlers[given.kind]?.(this.#view(given), context);
-      hasReturned = true;
-      if (given instanceof Job && !this.#running.has(number)) read(given[NATIVE], "job.note_late_end");
       // The result for an event is not used.
-      if (result !== undefined && given instanceof Job) end = [number, this.#encoded(given, result)];
+      if (given instanceof Job) end = this.#endOfReturn(number, given, result, stop.signal);
     } catch (error) {
-      // A retry would repeat work that has succeeded, and return the same.
-      if (hasReturned) (given as Job<unknown>).giveUp(`its result cannot be encoded: ${described(error)}`);
-      else end = [number, null, described(error)];
-      if (given instanceof Job) blame(given[NATIVE], error);
-      if (given instanceof Job && cannotRead(asHandled(given), error)) given.decline(described(error));
-      // A handler that was stopped may fail. An exception of `onError` is printed, and the other handlers continue.
-      const told = async () =>
-        stop.signal.aborted ||
-        isSuspension(error) ||
-        passesCancelOn(given, error) ||
-        this.#onError(error, given as never);
-      inContextOfFailure(given, told).catch((fault) => print("onError", fault));
+      end = [number, null, described(error)];
+      if (given instanceof Job) reportThrow(given[NATIVE], error);
+      if (given instanceof Job && this.#retryIf && !stop.signal.aborted) await this.#askRetryIf(given, error);
+      this.#noteFailure(given, error, stop.signal);
     }
     if (this.#running.delete(number)) this.#end(end);
+  }
+
+  /** What the core gets for a handler that has returned. */
+  #endOfReturn(number: number, job: Job<unknown>, result: unknown, stop: AbortSignal): unknown {
+    if (!this.#running.has(number)) read(job[NATIVE], "job.note_late_end");
+    let data: Uint8Array | string | undefined;
+    try {
+      if (result !== undefined) data = encodedResult(job, result);
+    } catch (error) {
+      // A retry would repeat work that has succeeded, and return the same.
+      const isGivenUp = refuseResult(job, error);
+      if (isGivenUp) this.#noteFailure(job, error, stop);
+    }
+    reportReturn(job[NATIVE], data);
+    return data === undefined ? number : [number, data];
+  }
+
+  /** Gives the task up if `retryIf` refuses this error. If that fails itself, the task keeps its retries. */
+  async #askRetryIf(job: Job<unknown>, error: unknown): Promise<void> {
+    // Another worker may be able to read the payload.
+    if (isSuspension(error) || passesCancelOn(job, error) || cannotRead(asHandled(job), error)) return;
+    try {
+      const isRetried = await this.#retryIf?.(error, job as never);
+      if (!isRetried) job.giveUp(described(error));
+    } catch (mistake) {
+      print("retryIf", mistake);
+    }
+  }
+
+  /** Tells the core what it has to know of an error, and then `onError`. */
+  #noteFailure(given: object, error: unknown, stop: AbortSignal): void {
+    if (given instanceof Job) blame(given[NATIVE], error);
+    if (given instanceof Job && cannotRead(asHandled(given), error)) given.decline(described(error));
+    // A handler that was stopped may fail. An exception of `onError` is printed, and the other handlers continue.
+    const told = async () =>
+      stop.aborted ||
+      isSuspension(error) ||
+      passesCancelOn(given, error) ||
+      this.#onError(error, given as never);
+    inContextOfFailure(given, told).catch((fault) => print("onError", fault));
   }
 
   /** Many handlers end at about the same time, so their results are reported together. */
   #end(end: unknown): void {
     if (this.#ended.push(end) === 1) setImmediate(() => this.#turn());
-  }
-
-  /** A result as the core takes it. It is sent later with others, so nothing may be left that can fail or change. */
-  #encoded(job: Job<unknown>, result: unknown): Uint8Array | string {
-    const data = asHandled(job)[VALUES].encodeResult(result);
-    return typeof data === "string" ? wellFormed(data) : new Uint8Array(data);
   }
 }

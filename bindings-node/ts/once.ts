@@ -44,6 +44,14 @@ export interface OnceOptions<R> extends CheckpointOptions<R> {
   retryIf?: ((error: unknown) => boolean | Promise<boolean>) | undefined;
 }
 
+/** @internal How a try of a step has ended, as the core takes it. */
+export type StepEnd = [outcome: string, data: Uint8Array | string];
+
+type AroundStep = (name: string, attempt: () => Promise<StepEnd>) => Promise<StepEnd>;
+
+/** @internal What runs around each try of a step, by job. */
+export const aroundSteps = new WeakMap<Handle, AroundStep>();
+
 /** @internal Exactly one call tells the core how each call of `run` has ended: until then the task cannot be suspended. */
 export async function runOnce<R>(
   job: Handle,
@@ -65,11 +73,14 @@ export async function runOnce<R>(
   if ([retryAfterMs, retryAfterMaxMs, retryIf].some(isGiven))
     read(job, "job.set_backoff", [name, retries, retryAfterMs, retryAfterMaxMs]);
   const values = checkpointValues(pool, codec);
+  const around = aroundSteps.get(job);
+  const attempt = async (): Promise<StepEnd> =>
+    outcomeOf(values, await (isGiven(timeoutMs) ? within(Number(timeoutMs), run) : run()));
   try {
     while (hasToRun(job, await call<Start>(job, "job.once", [name, retries, [timeoutMs]]))) {
-      let result: R | typeof TIMED_OUT;
+      let end: StepEnd;
       try {
-        result = await (isGiven(timeoutMs) ? within(Number(timeoutMs), run) : run());
+        end = await (around ? around(name, attempt) : attempt());
       } catch (error) {
         const [outcome, failure] = retryIf ? await judged(error, retryIf) : ["failed", error];
         const next = await call(job, "job.end_once", [
@@ -81,7 +92,7 @@ export async function runOnce<R>(
         if (next === "raise") throw error;
         continue;
       }
-      if ((await call(job, "job.end_once", [name, ...outcomeOf(values, result)])) === "return") break;
+      if ((await call(job, "job.end_once", [name, ...end])) === "return") break;
     }
   } catch (error) {
     addCause(job, name, error);
@@ -136,7 +147,7 @@ async function within<R>(timeoutMs: number, run: () => R | Promise<R>): Promise<
   }
 }
 
-function outcomeOf(values: Values<unknown>, result: unknown): [outcome: string, data: Uint8Array | string] {
+function outcomeOf(values: Values<unknown>, result: unknown): StepEnd {
   if (result === TIMED_OUT) return ["timed_out", ""];
   try {
     const data = result === undefined ? new Uint8Array() : values.encode(result);

@@ -17,10 +17,17 @@ import {
 import { PonosError } from "./error.js";
 import { NATIVE } from "./held.js";
 import type { EventHeaders, Message, Pool } from "./index.js";
+import { aroundSteps, type StepEnd } from "./once.js";
+import { type Outcome, outcomeOfAttempt } from "./outcome.js";
 import { Delivery } from "./sink.js";
 
 interface Named {
   readonly name: string;
+}
+
+/** A pool or a stream. The name of its spans has the `title`, or else its own name. */
+interface Destination extends Named {
+  readonly title?: string | undefined;
 }
 
 /** A job or an event. */
@@ -33,20 +40,43 @@ type Pairs = (readonly [name: string, value: string | Uint8Array])[];
 
 const decoder = new TextDecoder();
 
-/** Gives each enqueue of a pool a span, and each handler of the workers that start later. */
-export function instrument<T>(pool: Pool<T>): Pool<T> {
+/** Options of {@link instrument}. */
+export interface InstrumentOptions {
+  /** The name of a span has the kind of its task, as in `process send`. Default: it has the name of the pool. */
+  nameByKind?: boolean | undefined;
+}
+
+/** Gives each enqueue of a pool a span, and each handler and step of the workers that start later. */
+export function instrument<T>(pool: Pool<T>, { nameByKind }: InstrumentOptions = {}): Pool<T> {
+  const destination = (kind: string): Destination => ({
+    name: pool.name,
+    title: nameByKind ? kind : undefined,
+  });
   pool.use({
     enqueue: ({ kind, payloads, options }, next) =>
-      sending(pool, payloads.length, [options.headers], { "messaging.ponos.kind": kind }, ([headers]) =>
-        next({ ...options, headers }),
+      sending(
+        destination(kind),
+        payloads.length,
+        [options.headers],
+        { "messaging.ponos.kind": kind },
+        ([headers]) => next({ ...options, headers }),
       ),
-    handle: (job, next) =>
-      processing(pool, job, next, {
-        "messaging.ponos.kind": job.kind,
-        "messaging.ponos.attempt": job.attempt,
-      }),
+    handle: (job, next) => {
+      aroundSteps.set(job[NATIVE], inStepSpan);
+      const attributes = { "messaging.ponos.kind": job.kind, "messaging.ponos.attempt": job.attempt };
+      return inProcessSpan(destination(job.kind), job, attributes, next, outcomeOfAttempt(job[NATIVE]));
+    },
   });
   return pool;
+}
+
+function inStepSpan(name: string, attempt: () => Promise<StepEnd>): Promise<StepEnd> {
+  return recorded(`step ${name}`, { attributes: { "messaging.ponos.step": name } }, async (span) => {
+    const [outcome, data] = await attempt();
+    if (outcome === "timed_out") fail(span, "timeout", "the step ran for longer than its timeout");
+    else if (outcome !== "returned") fail(span, "step_failed", String(data));
+    return [outcome, data];
+  });
 }
 
 /** Runs `publish` in a span, with the headers to publish with. If the event has headers of its own, use {@link sendWith}. */
@@ -89,20 +119,30 @@ function processing<R>(
   work: () => R | Promise<R>,
   own: Attributes = {},
 ): Promise<R> {
+  return inProcessSpan(stream, event, own, work);
+}
+
+function inProcessSpan<R>(
+  destination: Destination,
+  event: Received,
+  own: Attributes,
+  work: () => R | Promise<R>,
+  outcome?: Promise<Outcome>,
+): Promise<R> {
   const attributes: Attributes = { "messaging.message.id": event.id, ...own };
   if (event instanceof Delivery) attributes["messaging.consumer.group.name"] = event[NATIVE].group;
   const creation = extract([...event.headers]);
   // The current span is not the parent, so a link keeps the way to it.
   const links = [linkTo(creation), linkTo(context.active())].filter((link) => link !== undefined);
   const options = { kind: SpanKind.CONSUMER, links, attributes };
-  return context.with(creation, () => inSpan("process", stream, options, work));
+  return context.with(creation, () => inSpan("process", destination, options, work, outcome));
 }
 
 export { processing as process };
 
 /** Runs `work` in the span of `count` messages. That links to the headers that have a context, and writes its own into the others. */
 async function sending<R>(
-  destination: Named,
+  destination: Destination,
   count: number,
   given: (EventHeaders | undefined)[],
   own: Attributes,
@@ -121,9 +161,10 @@ async function sending<R>(
 
 function inSpan<R>(
   operation: "send" | "process",
-  { name }: Named,
+  { name, title = name }: Destination,
   options: SpanOptions,
   work: () => R | Promise<R>,
+  outcome?: Promise<Outcome>,
 ): Promise<R> {
   const attributes = {
     "messaging.system": "ponos",
@@ -132,26 +173,50 @@ function inSpan<R>(
     "messaging.destination.name": name,
     ...options.attributes,
   };
-  return trace
-    .getTracer("ponos")
-    .startActiveSpan(`${operation} ${name}`, { ...options, attributes }, async (span) => {
-      try {
-        return await work();
-      } catch (error) {
-        record(span, error);
-        throw error;
-      } finally {
-        span.end();
-      }
+  const [spanName, all] = [`${operation} ${title}`, { ...options, attributes }];
+  return outcome ? untilOutcome(spanName, all, work, outcome) : recorded(spanName, all, () => work());
+}
+
+/** Runs `work` in a span that ends with the attempt of its task, and has the status of that. */
+function untilOutcome<R>(
+  name: string,
+  options: SpanOptions,
+  work: () => R | Promise<R>,
+  outcome: Promise<Outcome>,
+): Promise<R> {
+  return trace.getTracer("ponos").startActiveSpan(name, options, async (span) => {
+    void outcome.then((ended) => {
+      if (ended && "thrown" in ended) record(span, ended.thrown);
+      else if (ended) fail(span, "task_failed", ended.reason);
+      span.end();
     });
+    return await work();
+  });
+}
+
+function recorded<R>(name: string, options: SpanOptions, work: (span: Span) => R | Promise<R>): Promise<R> {
+  return trace.getTracer("ponos").startActiveSpan(name, options, async (span) => {
+    try {
+      return await work(span);
+    } catch (error) {
+      record(span, error);
+      throw error;
+    } finally {
+      span.end();
+    }
+  });
 }
 
 function record(span: Span, error: unknown): void {
   // A task that waits has not failed.
   if (error instanceof PonosError && error.kind === "suspended") return;
   if (error instanceof Error) span.recordException(error);
-  span.setAttribute("error.type", errorType(error));
-  span.setStatus({ code: SpanStatusCode.ERROR, message: error instanceof Error ? error.message : "" });
+  fail(span, errorType(error), error instanceof Error ? error.message : "");
+}
+
+function fail(span: Span, type: string, message: string): void {
+  span.setAttribute("error.type", type);
+  span.setStatus({ code: SpanStatusCode.ERROR, message });
 }
 
 function errorType(error: unknown): string {

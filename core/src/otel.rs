@@ -25,13 +25,13 @@ use ponos_model::error::{Error, Result};
 
 use self::headers::extract;
 use self::span::Span;
-use crate::pool::{Handlers, Job, Next, Pool, TaskOptions};
+use crate::pool::{Done, Handlers, Job, Next, Pool, TaskOptions};
 use crate::stream::{Delivery, Event, Message, PublishOptions, Stream};
 
 const ID: &str = "messaging.message.id";
 const KIND: &str = "messaging.ponos.kind";
 
-/// Gives each handler a span, in the trace in which its task was enqueued.
+/// Gives each handler a span, in the trace in which its task was enqueued. Each try of a step gets a span within that.
 #[must_use]
 pub fn instrument(pool: &Pool, handlers: Handlers) -> Handlers {
     let name = pool.name().to_owned();
@@ -43,8 +43,20 @@ pub fn instrument(pool: &Pool, handlers: Handlers) -> Handlers {
         ];
         let creation = extract(job.headers()).with_value(job.uncounted());
         let span = Span::process(&name, &creation, attributes);
+        job.observe_steps(|name| Box::new(Span::step(name)));
+        let observed = job.uncounted();
+        let work = async move {
+            let done = next.run(job).await?;
+            let failure = match &done {
+                Done::GiveUp(reason) => Some(reason.clone()),
+                Done::Result(result) => observed.failure_of_return(result.len()),
+                _ => None,
+            };
+            failure.into_iter().for_each(span::fail_current);
+            Ok::<_, String>(done)
+        };
         // Middleware gets only the text of a handler's error.
-        span.run(next.run(job), |_| "_OTHER")
+        span.run(work, |_| "_OTHER")
     })
 }
 

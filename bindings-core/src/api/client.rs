@@ -226,7 +226,10 @@ impl Client {
         }
         .map(Pool)
     }
+}
 
+/// # Writes
+impl Client {
     /// Deletes a map without opening it, whatever its codec or format; returns whether it existed.
     ///
     /// *Errors*: `Invalid` for a bad name; `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips.
@@ -250,7 +253,9 @@ impl Client {
     pub async fn destroy_pool(self, name: String, options: DestroyOptions) -> Result<bool> {
         self.0.scope(options.in_scope.as_ref().unwrap_or(&name)).destroy_pool(&name).await
     }
+}
 
+impl Client {
     /// Closes the connections, and all maps and streams of this client; waits for calls that are under way. A
     /// second call does nothing.
     pub async fn close(self) -> Result<()> {

@@ -118,6 +118,10 @@ pub struct TaskOptions {
     pub retry_after_max: Option<Duration>,
     /// As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
     pub detached: bool,
+    /// Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a dead letter. Only
+    /// `enqueue` takes this. Default: the id is taken for as long as its task is kept.
+    #[cfg_attr(apigen, go_name = "ReuseID")]
+    pub reuse_id: bool,
 }
 
 /// Defaults for the tasks of a kind, whichever program adds them. The options of a task come first.
@@ -261,6 +265,9 @@ pub struct ThenOptions {
     pub then_expires: Option<Duration>,
     /// The last task is parked when its retries are used up.
     pub then_park: bool,
+    /// The last task starts only when all others are done. It waits while one is a dead letter, and is cancelled with one that is cancelled
+    /// or dropped. Default: it starts however they have ended.
+    pub then_needs_success: bool,
 }
 
 /// When a schedule adds tasks, and the options of these tasks. `task_id`, `not_before` and `after` do not apply.
@@ -442,7 +449,7 @@ impl Pool {
     }
 
     /// Adds tasks as `enqueue_batch` does, with options of its own for the last one.
-    #[cfg_attr(apigen, adds_work, kotlin_last = "retry_after_max detached")]
+    #[cfg_attr(apigen, adds_work, kotlin_last = "retry_after_max detached reuse_id then_needs_success")]
     pub async fn enqueue_batch_with(
         self,
         kind: String,
@@ -560,7 +567,7 @@ impl Pool {
     /// *Errors*: `Invalid` without `cron` and `every`, for an invalid expression, or for an unknown `zone`; `Conflict` if it has a higher
     /// `schedule_version`. *Consistency*: it adds tasks while there is a
     /// worker. *Cost*: one round trip, and four for each task.
-    #[cfg_attr(apigen, kotlin_last = "retry_after_max detached")]
+    #[cfg_attr(apigen, kotlin_last = "retry_after_max detached reuse_id")]
     pub async fn schedule(
         self,
         name: String,
@@ -822,6 +829,15 @@ impl PoolOptions {
     }
 }
 
+/// # Local
+impl Pool {
+    /// Makes the checks of `enqueue` that need no round trip. Returns the id that a task with a `task_id` gets.
+    #[doc(hidden)]
+    pub fn check_enqueue(&self, kind: String, payload: Value, options: TaskOptions) -> Result<String> {
+        self.0.check_enqueue(&kind, payload, options.core()?)
+    }
+}
+
 impl TaskOptions {
     pub(super) fn core(self) -> Result<ponos::pool::TaskOptions> {
         let mut options = ponos::pool::TaskOptions::default();
@@ -846,6 +862,7 @@ impl TaskOptions {
             options = options.backoff(first, longest);
         }
         options.detached = self.detached;
+        options.reuses_id = self.reuse_id;
         if self.park {
             options = options.park();
         }
@@ -886,7 +903,10 @@ impl ThenOptions {
             park: self.then_park,
             ..TaskOptions::default()
         };
-        Ok(ponos::pool::BatchOptions::default().task(self.task.core()?).then_options(last.core()?))
+        let mut options =
+            ponos::pool::BatchOptions::default().task(self.task.core()?).then_options(last.core()?);
+        options.then_needs_success = self.then_needs_success;
+        Ok(options)
     }
 }
 

@@ -297,6 +297,35 @@ impl Job {
         Ok(())
     }
 
+    /// The result of the handler cannot be encoded. Gives the task up, unless nobody reads that. Returns whether it has.
+    #[doc(hidden)]
+    pub fn refuse_result(&self, cause: String) -> Result<bool> {
+        let has_reader = self.0.job().ok().is_none_or(ponos::pool::Job::has_reader_of_result);
+        if has_reader {
+            self.give_up(format!("its result cannot be encoded: {cause}"))?;
+        }
+        Ok(has_reader)
+    }
+
+    /// Why the attempt fails although its handler returns now, with a result of this size.
+    #[doc(hidden)]
+    pub fn failure_of_return(&self, result_bytes: usize) -> Result<Option<String>> {
+        Ok(self.0.job()?.failure_of_return(result_bytes))
+    }
+
+    /// Whether the task is given up if this attempt fails.
+    #[doc(hidden)]
+    pub fn is_last_attempt(&self) -> Result<bool> {
+        Ok(self.0.job()?.is_last_attempt())
+    }
+
+    /// If this attempt fails, the task is retried after this delay, even if it has no retries left.
+    #[doc(hidden)]
+    pub fn retry_after(&self, delay: Duration) -> Result<()> {
+        self.0.job()?.retry_after(delay);
+        Ok(())
+    }
+
     /// Says that this worker cannot run the task, for example because a newer program has written its payload. When the handler returns
     /// or fails, the task goes to another worker without using a retry. If all have declined it, the attempt fails with this reason.
     ///

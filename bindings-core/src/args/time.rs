@@ -19,6 +19,9 @@ const LIMITS: [&str; 8] =
 /// The times of durable waits. Programs compute them from a date, which has passed in a later run: then they are zero.
 const REMAINING: [&str; 2] = ["time", "time left"];
 
+/// The times after which something may begin. Programs compute them from a date too, and one that has passed means now.
+const DELAYS: [&str; 3] = ["delay", "then_delay", "pause"];
+
 /// What errors call options that are times, and the shortest that makes sense, in milliseconds.
 const NAMED: [(&str, &str, f64); 6] = [
     ("ttl", "the time to live", 1.0),
@@ -70,7 +73,7 @@ fn duration(language: Language, name: &str, given: Plain) -> Result<Duration> {
     let given = if let Plain::Span(ms) = given { ms / factor } else { f64::read(name, given)? };
     let ms = given * factor;
     let ms = match REMAINING.contains(&name) {
-        true if ms < 0.0 => 0.0,
+        is_remaining if ms < 0.0 && (is_remaining || DELAYS.contains(&name)) => 0.0,
         is_remaining if is_endless(language, ms) && (is_remaining || LIMITS.contains(&name)) => LONGEST,
         _ => ms,
     };

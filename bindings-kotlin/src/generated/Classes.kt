@@ -1792,6 +1792,9 @@ public class Pool<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      */
     public suspend fun enqueue(
         kind: String,
@@ -1822,6 +1825,7 @@ public class Pool<T : Any> internal constructor(
         keepResult: Boolean? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
     ): Task<T> {
         val options = listOf<Any?>(
             taskId,
@@ -1850,6 +1854,7 @@ public class Pool<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
         )
         val answer = handle.call("pool.enqueue", kind, codec.write(payload), options)
         return Task(answer.asHandle(), codec)
@@ -1910,6 +1915,9 @@ public class Pool<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      */
     public suspend fun <P : Any, R : Any> enqueue(
         kind: TaskKind<P, R>,
@@ -1940,6 +1948,7 @@ public class Pool<T : Any> internal constructor(
         keepResult: Boolean? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
     ): Task<R> =
         withCodec(kind.payload).enqueue(
             kind.name,
@@ -1970,6 +1979,7 @@ public class Pool<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
         ).withCodec(kind.result)
 
     /**
@@ -2035,6 +2045,9 @@ public class Pool<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      */
     public suspend fun enqueueMany(
         kind: String,
@@ -2065,6 +2078,7 @@ public class Pool<T : Any> internal constructor(
         keepResult: Boolean? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
     ): Batch {
         val options = listOf<Any?>(
             taskId,
@@ -2093,6 +2107,7 @@ public class Pool<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
         )
         val answer = handle.call("pool.enqueue_many", kind, payloads.map { codec.write(it) }, options)
         return answer.asBatch()
@@ -2159,6 +2174,9 @@ public class Pool<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      */
     public suspend fun enqueueBatch(
         kind: String,
@@ -2191,6 +2209,7 @@ public class Pool<T : Any> internal constructor(
         keepResult: Boolean? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
     ): Batch {
         val options = listOf<Any?>(
             taskId,
@@ -2219,6 +2238,7 @@ public class Pool<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
         )
         val answer = handle.call("pool.enqueue_batch", kind, payloads.map { codec.write(it) }, then, codec.write(thenPayload), options)
         return answer.asBatch()
@@ -2279,12 +2299,18 @@ public class Pool<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      * @param thenPriority The `priority` of the last task. Default: that of the batch.
      * @param thenVersion The `version` of the last task. Default: that of the batch.
      * @param thenKey The `key` of the last task. Default: none.
      * @param thenDelay The `delay` of the last task, from now on. Default: no delay.
      * @param thenExpires The `expires` of the last task, from now on. Default: no limit.
      * @param thenPark The last task is parked when its retries are used up.
+     * @param thenNeedsSuccess The last task starts only when all others are done. It waits while one is a
+     * dead letter, and is cancelled with one that is cancelled or dropped. Default: it starts however they
+     * have ended.
      */
     public suspend fun enqueueBatchWith(
         kind: String,
@@ -2323,6 +2349,8 @@ public class Pool<T : Any> internal constructor(
         thenPark: Boolean = false,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
+        thenNeedsSuccess: Boolean = false,
     ): Batch {
         val options = listOf<Any?>(
             taskId,
@@ -2351,12 +2379,14 @@ public class Pool<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
             thenPriority,
             thenVersion,
             thenKey,
             thenDelay,
             thenExpires,
             thenPark,
+            thenNeedsSuccess,
         )
         val answer = handle.call("pool.enqueue_batch_with", kind, payloads.map { codec.write(it) }, then, codec.write(thenPayload), options)
         return answer.asBatch()
@@ -2678,6 +2708,9 @@ public class Pool<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      * @param cron A cron expression: minute, hour, day of the month, month, day of the week. With six
      * fields, the first is for seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W",
      * "FRI#2" and "5L", or be "@daily" or "@every 90s".
@@ -2738,6 +2771,7 @@ public class Pool<T : Any> internal constructor(
         declaredBy: String? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
     ) {
         val options = listOf<Any?>(
             taskId,
@@ -2766,6 +2800,7 @@ public class Pool<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
             cron,
             zone,
             skipMissingHour,
@@ -3101,6 +3136,9 @@ public class Pool<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      */
     public fun enqueueStatement(
         kind: String,
@@ -3131,6 +3169,7 @@ public class Pool<T : Any> internal constructor(
         keepResult: Boolean? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
     ): Statement {
         val options = listOf<Any?>(
             taskId,
@@ -3159,6 +3198,7 @@ public class Pool<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
         )
         val answer = handle.now("pool.enqueue_statement", kind, codec.write(payload), options)
         return answer.asStatement()
@@ -3220,6 +3260,9 @@ public class Pool<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      */
     public fun <P : Any, R : Any> enqueueIn(
         connection: java.sql.Connection,
@@ -3251,6 +3294,7 @@ public class Pool<T : Any> internal constructor(
         keepResult: Boolean? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
     ): Task<R> {
         val statement = withCodec(kind.payload).enqueueStatement(
             kind.name,
@@ -3281,6 +3325,7 @@ public class Pool<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
         )
         val task = task(statement.taskId).withCodec(kind.result)
         connection.submit(statement)
@@ -3526,6 +3571,130 @@ public class Pool<T : Any> internal constructor(
      */
     public suspend fun close() {
         closing(handle) { handle.call("pool.close") }
+    }
+
+    /**
+     * Makes the checks of `enqueue` that need no round trip. Returns the id that a task with a `taskId`
+     * gets.
+     *
+     * @param taskId Its id. If its tenant adds it again with the same id, it is the same task. Default,
+     * also for an empty one: a random id.
+     * @param key Tasks of a tenant with the same key run one after the other, in the order in which they
+     * were added, on the key's worker. Default: none.
+     * @param atOnce How many tasks of its key may run at the same time. Default: 1.
+     * @param tenant The tenant, such as a customer, that the task belongs to. Tenants share the workers
+     * fairly. Default: none.
+     * @param priority The priority, from 0 to 255. Within a tenant, higher ones start first. One more is
+     * worth half a minute of waiting. Default: 0, or for the child of a durable function that of its
+     * parent.
+     * @param delay How long to wait before it may start. Default: no delay.
+     * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
+     * Default: now.
+     * @param expires After this time the task is given up if it still waits, and is not retried. It does
+     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
+     * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
+     * kind says, or no limit.
+     * @param retries How often it is retried after a failure. Default: as its kind says, or 5.
+     * @param retryAfter The pause after the first failure, and the shortest one. It doubles with each
+     * failure, up to `retryAfterMax`, and a random part of up to a half is taken off. Default: as its kind
+     * says, or 1 s.
+     * @param unique A unique name: until this task has ended, another task of its tenant with the same
+     * name is refused. Default: none.
+     * @param uniqueUntilStart Its `unique` name is free again as soon as it starts. Default: when it has
+     * ended.
+     * @param uniqueFor How long its `unique` name stays taken from now on, whether the task has ended or
+     * not. Default: until it has ended.
+     * @param debounce How long it waits for another task of its kind with its `unique` name. That one is
+     * not refused: it replaces the payload and the options, and the wait begins again. Default: it does
+     * not wait.
+     * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
+     * @param park It is parked when its retries are used up: later tasks of its key wait until it is
+     * resumed or cancelled. Default: it is given up, and they continue.
+     * @param version The version of its payload. It waits for a worker that runs this version: see
+     * `versions`. Default: 0.
+     * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
+     * fails. Callers that wait are not served in order. Default: it fails at once.
+     * @param after The ids of tasks that have to be done first. Its handler gets their `results`. Default:
+     * none.
+     * @param moves It matters only for residents: a running task never moves because workers join or
+     * leave.
+     * @param anyWorker Its `key` only orders it, and any worker with room may run it. Default: it runs on
+     * the key's worker.
+     * @param headers Names and values that its handler gets beside the payload, such as the context of a
+     * trace. At most 16 KiB. Default: none.
+     * @param keepResult Whether its result is kept. If not, `result` waits for its end and returns
+     * nothing. Default: as its kind says, or yes.
+     * @param retryAfterMax The longest pause after a failure. The two pauses are one setting: a task that
+     * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
+     * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
+     * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
+     */
+    internal fun checkEnqueue(
+        kind: String,
+        payload: T,
+        taskId: String? = null,
+        key: String? = null,
+        atOnce: Int? = null,
+        tenant: String? = null,
+        priority: Int? = null,
+        delay: Duration? = null,
+        notBefore: Instant? = null,
+        expires: Duration? = null,
+        timeLimit: Duration? = null,
+        retries: Int? = null,
+        retryAfter: Duration? = null,
+        unique: String? = null,
+        uniqueUntilStart: Boolean = false,
+        uniqueFor: Duration? = null,
+        debounce: Duration? = null,
+        debounceMax: Duration? = null,
+        park: Boolean = false,
+        version: Int? = null,
+        waitForRoom: Duration? = null,
+        after: List<String> = emptyList(),
+        moves: Moves? = null,
+        anyWorker: Boolean = false,
+        headers: Map<String, String> = emptyMap(),
+        keepResult: Boolean? = null,
+        retryAfterMax: Duration? = null,
+        detached: Boolean = false,
+        reuseId: Boolean = false,
+    ): String {
+        val options = listOf<Any?>(
+            taskId,
+            key,
+            atOnce,
+            tenant,
+            priority,
+            delay,
+            notBefore,
+            expires,
+            timeLimit,
+            retries,
+            retryAfter,
+            unique,
+            uniqueUntilStart,
+            uniqueFor,
+            debounce,
+            debounceMax,
+            park,
+            version,
+            waitForRoom,
+            after,
+            moves,
+            anyWorker,
+            headers.lower(),
+            keepResult,
+            retryAfterMax,
+            detached,
+            reuseId,
+        )
+        val answer = handle.now("pool.check_enqueue", kind, codec.write(payload), options)
+        return answer.asText()
     }
 
     /**
@@ -4124,6 +4293,9 @@ public class Pool<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      */
     public suspend fun enqueueAndNotify(
         kind: String,
@@ -4156,6 +4328,7 @@ public class Pool<T : Any> internal constructor(
         keepResult: Boolean? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
     ): Task<T> {
         val options = listOf<Any?>(
             taskId,
@@ -4184,6 +4357,7 @@ public class Pool<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
         )
         val answer = handle.call("pool.enqueue_and_notify", kind, codec.write(payload), name, codec.write(message), options)
         return Task(answer.asHandle(), codec)
@@ -4244,6 +4418,9 @@ public class Pool<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      */
     public suspend inline fun <P : Any, R : Any, reified M : Any> enqueueAndNotify(
         kind: TaskKind<P, R>,
@@ -4276,6 +4453,7 @@ public class Pool<T : Any> internal constructor(
         keepResult: Boolean? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
     ): Task<R> =
         addWithMessage(kind, payload, message, kotlin.reflect.typeOf<M>()) { pool, payloadBytes, messageBytes ->
             pool.enqueueAndNotify(
@@ -4309,6 +4487,7 @@ public class Pool<T : Any> internal constructor(
                 keepResult,
                 retryAfterMax,
                 detached,
+                reuseId,
             )
         }
 
@@ -7209,6 +7388,9 @@ public class PonosJob<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      */
     public suspend fun enqueue(
         kind: String,
@@ -7239,6 +7421,7 @@ public class PonosJob<T : Any> internal constructor(
         keepResult: Boolean? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
     ): String {
         val options = listOf<Any?>(
             taskId,
@@ -7267,6 +7450,7 @@ public class PonosJob<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
         )
         val answer = handle.call("job.enqueue", kind, codec.write(payload), options)
         return answer.asText()
@@ -7377,6 +7561,38 @@ public class PonosJob<T : Any> internal constructor(
         reason: String,
     ) {
         handle.now("job.give_up", reason)
+    }
+
+    /**
+     * The result of the handler cannot be encoded. Gives the task up, unless nobody reads that. Returns
+     * whether it has.
+     */
+    internal fun refuseResult(
+        cause: String,
+    ): Boolean {
+        val answer = handle.now("job.refuse_result", cause)
+        return answer.asBoolean()
+    }
+
+    /** Why the attempt fails although its handler returns now, with a result of this size. */
+    internal fun failureOfReturn(
+        resultBytes: Long,
+    ): String? {
+        val answer = handle.now("job.failure_of_return", resultBytes)
+        return answer?.asText()
+    }
+
+    /** Whether the task is given up if this attempt fails. */
+    internal fun isLastAttempt(): Boolean {
+        val answer = handle.now("job.is_last_attempt")
+        return answer.asBoolean()
+    }
+
+    /** If this attempt fails, the task is retried after this delay, even if it has no retries left. */
+    internal fun retryAfter(
+        delay: Duration,
+    ) {
+        handle.now("job.retry_after", delay)
     }
 
     /**
@@ -7530,6 +7746,9 @@ public class PonosJob<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      * @param timeout How long it waits at most, counted from the first run that gets here. Then the child
      * is cancelled, unless another task has added it or waits for it. Default: no limit.
      */
@@ -7563,6 +7782,7 @@ public class PonosJob<T : Any> internal constructor(
         keepResult: Boolean? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
         timeout: Duration? = null,
     ): T? {
         val options = listOf<Any?>(
@@ -7592,6 +7812,7 @@ public class PonosJob<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
             timeout,
         )
         val answer = handle.waitFor("job.call", name, kind, codec.write(payload), options)
@@ -7653,6 +7874,9 @@ public class PonosJob<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      * @param timeout How long it waits at most, counted from the first run that gets here. Then the child
      * is cancelled, unless another task has added it or waits for it. Default: no limit.
      */
@@ -7686,6 +7910,7 @@ public class PonosJob<T : Any> internal constructor(
         keepResult: Boolean? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
         timeout: Duration? = null,
     ): R {
         checkTimeout(timeout)
@@ -7719,6 +7944,7 @@ public class PonosJob<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
         )
         return resultOf(kind) { joinCalled(name, timeout) }
     }
@@ -7785,6 +8011,9 @@ public class PonosJob<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      */
     public suspend fun start(
         name: String,
@@ -7816,6 +8045,7 @@ public class PonosJob<T : Any> internal constructor(
         keepResult: Boolean? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
     ): String {
         val options = listOf<Any?>(
             taskId,
@@ -7844,6 +8074,7 @@ public class PonosJob<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
         )
         val answer = handle.call("job.start", name, kind, codec.write(payload), options)
         return answer.asText()
@@ -7904,6 +8135,9 @@ public class PonosJob<T : Any> internal constructor(
      * names one gets neither from its kind. Default: 5 min, or `retryAfter` if that is longer.
      * @param detached As a child, it goes on when its parent is done or cancelled. Default: it is
      * cancelled then.
+     * @param reuseId Its `taskId` is free again when the task that has it has ended. That one is then
+     * deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as
+     * long as its task is kept.
      */
     public suspend fun <P : Any, R : Any> start(
         name: String,
@@ -7935,6 +8169,7 @@ public class PonosJob<T : Any> internal constructor(
         keepResult: Boolean? = null,
         retryAfterMax: Duration? = null,
         detached: Boolean = false,
+        reuseId: Boolean = false,
     ): String {
         return withCodec(kind.payload).start(
             name,
@@ -7966,6 +8201,7 @@ public class PonosJob<T : Any> internal constructor(
             keepResult,
             retryAfterMax,
             detached,
+            reuseId,
         )
     }
 

@@ -547,7 +547,7 @@ public data class ErrorGroup internal constructor(
     /** Their state. */
     val state: TaskState,
     /**
-     * The first line of their errors, with "…" for numbers, ids and addresses. A filter takes it as
+     * The first line of their errors and its cause, with "…" for what varies. A filter takes it as
      * `errorPattern`.
      */
     val errorPattern: String,

@@ -42,8 +42,9 @@ public class Handlers<J, T : Any> internal constructor(internal val codec: Codec
     private fun <R : Any> encode(job: Handle, codec: Codec<R>, result: R): ByteArray? = try {
         codec.writeResult(result)
     } catch (error: PonosException) {
-        job.now("job.give_up", "its result cannot be encoded: ${describe(error)}")
-        Log.write(Level.ERROR, error) { "the result of a handler cannot be encoded" }
+        if (job.now("job.refuse_result", describe(error)) == true) {
+            Log.write(Level.ERROR, error) { "the result of a handler cannot be encoded" }
+        }
         null
     }
 }

@@ -160,13 +160,18 @@ private class OnceCall<R : Any>(
         throw PonosException.Conflict(conflict.message, conflict.maybeApplied, cause)
     }
 
+    private suspend fun observed(): R? {
+        val observer = currentCoroutineContext()[StepObserver] ?: return run()
+        return observer.observe(name, run)
+    }
+
     /** Null if it has timed out. Work that was finished in spite of a cancellation counts. */
     private suspend fun attempt(): Result<R?>? {
-        val timeout = timeout ?: return runCatching { run() }
+        val timeout = timeout ?: return runCatching { observed() }
         var outcome: Result<R?>? = null
         val limited = runCatching {
             withTimeoutOrNull(timeout) {
-                outcome = runCatching { run() }
+                outcome = runCatching { observed() }
                 // A block that has never suspended would count as in time.
                 ensureActive()
             }

@@ -977,6 +977,11 @@ export interface TaskOptions extends CallOptions {
   retryAfterMaxMs?: number | undefined;
   /** As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then. */
   detached?: boolean | undefined;
+  /**
+   * Its `taskId` is free again when the task that has it has ended. That one is then deleted, also if it is a
+   * dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
+   */
+  reuseId?: boolean | undefined;
 }
 
 /** Whose resident or schedule it is. */
@@ -1005,6 +1010,11 @@ export interface ThenOptions extends TaskOptions {
   thenExpiresMs?: number | undefined;
   /** The last task is parked when its retries are used up. */
   thenPark?: boolean | undefined;
+  /**
+   * The last task starts only when all others are done. It waits while one is a dead letter, and is cancelled
+   * with one that is cancelled or dropped. Default: it starts however they have ended.
+   */
+  thenNeedsSuccess?: boolean | undefined;
 }
 
 /** Options for setting a key that can have several values. */

@@ -491,7 +491,7 @@ export class Pool<T> extends Named<T> {
     handlers: Record<string, TaskHandler<T>>,
     options: HandlerOptions.WorkOptions<T> = {},
   ): Promise<Worker> {
-    const { onError, ...given } = options;
+    const { onError, retryIf, ...given } = options;
     const known = callable(handlers);
     const native = await call<Handle>(this[NATIVE], "pool.work", [Object.keys(handlers)], given);
     return new Worker(native, this[VALUES], "worker", handleThrough(this[VALUES], known), options);

@@ -591,7 +591,7 @@ export interface ErrorGroup {
   /** Their state. */
   readonly state: TaskState;
   /**
-   * The first line of their errors, with "…" for numbers, ids and addresses. A filter takes it as
+   * The first line of their errors and its cause, with "…" for what varies. A filter takes it as
    * `errorPattern`.
    */
   readonly errorPattern: string;

@@ -13,7 +13,7 @@ import sys
 from collections.abc import Callable, Coroutine
 from typing import Any
 
-from . import log_text, system
+from . import log_text, system, write_hook
 
 #: How long an event loop or a process that ends waits for its enqueues, in seconds.
 PATIENCE = 10.0
@@ -47,13 +47,18 @@ def _report(ended: asyncio.Future[Any]) -> None:
 class AddingTask(asyncio.Task[Any]):
     """Opens a pool and adds a task to it, in the background."""
 
-    def __init__(self, open: Callable[[], Coroutine[Any, Any, Any]], add: Callable[[Any], Any]) -> None:
+    def __init__(
+        self, kind: str, open: Callable[[], Coroutine[Any, Any, Any]], add: Callable[[Any], Any]
+    ) -> None:
         self._open = open
         self._add = add
         self._is_sent = False
         #: Whether its caller gets its error.
         self.is_awaited = False
-        super().__init__(self._run())
+        # Only now is its caller on the stack. The task keeps a copy of this context.
+        write_hook.report("pool.enqueue", kind)
+        with write_hook.muted():
+            super().__init__(self._run())
         _on_their_way[self] = None
         _watch_child_exit()
         self.add_done_callback(AddingTask._end)

@@ -6,6 +6,7 @@ import threading
 from collections.abc import Callable
 from typing import Any, TypeVar
 
+from . import write_hook
 from .greenlets import run_in_own_loop
 from .handling import Handlers
 from .runtime import answer
@@ -17,6 +18,8 @@ V = TypeVar("V")
 
 def do(wait: Callable[..., Any], *args: object) -> Any:
     """Asks the core, and waits for the answer; Ctrl-C ends the call."""
+    if write_hook.hooks:
+        write_hook.report(*args)
     return wait(*args)
 
 

@@ -1360,6 +1360,7 @@ class Pool(Held[V]):
         keep_result: bool | None = None,
         retry_after_max: float | timedelta | None = None,
         detached: bool = False,
+        reuse_id: bool = False,
     ) -> Task[V]:
         """Adds a task. A worker that has a handler for its kind runs it, now or as soon as there is one.
 
@@ -1390,6 +1391,7 @@ class Pool(Held[V]):
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
             retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+            reuse_id: Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
 
         Errors: `ConflictError` if its `unique` name is taken, or a task of another kind has its `task_id`;
         `LimitedError` if too many wait; `NotFoundError` if a task in `after` is not kept any more.
@@ -1436,6 +1438,7 @@ class Pool(Held[V]):
                     keep_result,
                     retry_after_max,
                     detached,
+                    reuse_id,
                 ],
             ),
             self._codec,
@@ -1472,6 +1475,7 @@ class Pool(Held[V]):
         keep_result: bool | None = None,
         retry_after_max: float | timedelta | None = None,
         detached: bool = False,
+        reuse_id: bool = False,
     ) -> Batch:
         """Adds 1 to 1,000 tasks of a kind in one atomic step: all or none. The `task_id` is the id of them together;
         `unique` and `after` do not apply.
@@ -1503,6 +1507,7 @@ class Pool(Held[V]):
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
             retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+            reuse_id: Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
 
         Errors: as `enqueue`. `InvalidError` also for another number of tasks, or more than 8 MiB; `LimitedError` if a
         tenant or a kind may not have so many more waiting tasks.
@@ -1542,6 +1547,7 @@ class Pool(Held[V]):
                     keep_result,
                     retry_after_max,
                     detached,
+                    reuse_id,
                 ],
             )
         )
@@ -1579,6 +1585,7 @@ class Pool(Held[V]):
         keep_result: bool | None = None,
         retry_after_max: float | timedelta | None = None,
         detached: bool = False,
+        reuse_id: bool = False,
     ) -> Batch:
         """Adds tasks as `enqueue_many` does, and one of the kind `then` that starts when all of them have ended.
         `batch_succeeded` and `batch_failed` tell its handler how they ended, and `results` what they returned. It has
@@ -1611,6 +1618,7 @@ class Pool(Held[V]):
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
             retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+            reuse_id: Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
 
         Errors: as `enqueue_many`.
         Cost: one round trip for all.
@@ -1650,6 +1658,7 @@ class Pool(Held[V]):
                     keep_result,
                     retry_after_max,
                     detached,
+                    reuse_id,
                 ],
             )
         )
@@ -1687,12 +1696,14 @@ class Pool(Held[V]):
         keep_result: bool | None = None,
         retry_after_max: float | timedelta | None = None,
         detached: bool = False,
+        reuse_id: bool = False,
         then_priority: int | None = None,
         then_version: int | None = None,
         then_key: str | None = None,
         then_delay: float | timedelta | None = None,
         then_expires: float | timedelta | None = None,
         then_park: bool = False,
+        then_needs_success: bool = False,
     ) -> Batch:
         """Adds tasks as `enqueue_batch` does, with options of its own for the last one.
 
@@ -1723,12 +1734,14 @@ class Pool(Held[V]):
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
             retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+            reuse_id: Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
             then_priority: The `priority` of the last task. Default: that of the batch.
             then_version: The `version` of the last task. Default: that of the batch.
             then_key: The `key` of the last task. Default: none.
             then_delay: The `delay` of the last task, from now on. In seconds. Default: no delay.
             then_expires: The `expires` of the last task, from now on. In seconds. Default: no limit.
             then_park: The last task is parked when its retries are used up.
+            then_needs_success: The last task starts only when all others are done. It waits while one is a dead letter, and is cancelled with one that is cancelled or dropped. Default: it starts however they have ended.
         """
         return Batch(
             *await do(
@@ -1765,12 +1778,14 @@ class Pool(Held[V]):
                     keep_result,
                     retry_after_max,
                     detached,
+                    reuse_id,
                     then_priority,
                     then_version,
                     then_key,
                     then_delay,
                     then_expires,
                     then_park,
+                    then_needs_success,
                 ],
             )
         )
@@ -1972,6 +1987,7 @@ class Pool(Held[V]):
         keep_result: bool | None = None,
         retry_after_max: float | timedelta | None = None,
         detached: bool = False,
+        reuse_id: bool = False,
         cron: str | None = None,
         zone: str | None = None,
         skip_missing_hour: bool = False,
@@ -2014,6 +2030,7 @@ class Pool(Held[V]):
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
             retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+            reuse_id: Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
             cron: A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily" or "@every 90s".
             zone: The time zone of `cron`: a name of the IANA time zone database, such as "Europe/Berlin". Default: UTC.
             skip_missing_hour: A time that the clocks of `zone` jump over has no task. Default: its task is added at the moment of the change.
@@ -2063,6 +2080,7 @@ class Pool(Held[V]):
                 keep_result,
                 retry_after_max,
                 detached,
+                reuse_id,
                 cron,
                 zone,
                 skip_missing_hour,
@@ -2305,6 +2323,7 @@ class Pool(Held[V]):
         keep_result: bool | None = None,
         retry_after_max: float | timedelta | None = None,
         detached: bool = False,
+        reuse_id: bool = False,
     ) -> Statement:
         """Returns the statement that adds a task in a Postgres transaction of your own. The task exists when that
         commits, and not at all if it rolls back.
@@ -2339,6 +2358,7 @@ class Pool(Held[V]):
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
             retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+            reuse_id: Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
 
         Errors: `InvalidError` as for `enqueue`, and on other engines; `ClosedError`.
         Cost: none; the statement inserts one row.
@@ -2375,6 +2395,7 @@ class Pool(Held[V]):
                     keep_result,
                     retry_after_max,
                     detached,
+                    reuse_id,
                 ],
             )
         )
@@ -3073,6 +3094,7 @@ class Pool(Held[V]):
         keep_result: bool | None = None,
         retry_after_max: float | timedelta | None = None,
         detached: bool = False,
+        reuse_id: bool = False,
     ) -> Task[V]:
         """Sends a message to the mailbox `name` of the task with this `task_id`, and adds that task in the same step if
         it does not exist. One that is done or cancelled is replaced.
@@ -3104,6 +3126,7 @@ class Pool(Held[V]):
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
             retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+            reuse_id: Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
 
         Errors: `InvalidError` without a `task_id`, or with `unique` or `after`; `ConflictError` if the task is a dead
         letter; those of `enqueue`.
@@ -3145,6 +3168,7 @@ class Pool(Held[V]):
                     keep_result,
                     retry_after_max,
                     detached,
+                    reuse_id,
                 ],
             ),
             self._codec,
@@ -5663,6 +5687,7 @@ class Job(Held[V]):
         keep_result: bool | None = None,
         retry_after_max: float | timedelta | None = None,
         detached: bool = False,
+        reuse_id: bool = False,
     ) -> str:
         """Adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has the
         same tenant, if the options name none.
@@ -5694,6 +5719,7 @@ class Job(Held[V]):
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
             retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+            reuse_id: Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
 
         Errors: `FencedError` if another worker has the task by now: stop; those of the pool's `enqueue`.
         Consistency: when this returns, the child is stored. A replay gets the same id, and adds nothing. A retry adds
@@ -5732,6 +5758,7 @@ class Job(Held[V]):
                 keep_result,
                 retry_after_max,
                 detached,
+                reuse_id,
             ],
         )
 
@@ -5934,6 +5961,7 @@ class Job(Held[V]):
         keep_result: bool | None = None,
         retry_after_max: float | timedelta | None = None,
         detached: bool = False,
+        reuse_id: bool = False,
         timeout: float | timedelta | None = None,
         type: type[T],
     ) -> T:
@@ -5966,6 +5994,7 @@ class Job(Held[V]):
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
             retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+            reuse_id: Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
             timeout: How long it waits at most, counted from the first run that gets here. Then the child is cancelled, unless another task has added it or waits for it. In seconds. Default: no limit.
             type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
@@ -6006,6 +6035,7 @@ class Job(Held[V]):
         keep_result: bool | None = None,
         retry_after_max: float | timedelta | None = None,
         detached: bool = False,
+        reuse_id: bool = False,
         timeout: float | timedelta | None = None,
         type: UnionType | None = None,
     ) -> Any: ...
@@ -6042,6 +6072,7 @@ class Job(Held[V]):
         keep_result: bool | None = None,
         retry_after_max: float | timedelta | None = None,
         detached: bool = False,
+        reuse_id: bool = False,
         timeout: float | timedelta | None = None,
         type: object = None,
     ) -> Any:
@@ -6074,6 +6105,7 @@ class Job(Held[V]):
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
             retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+            reuse_id: Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
             timeout: How long it waits at most, counted from the first run that gets here. Then the child is cancelled, unless another task has added it or waits for it. In seconds. Default: no limit.
             type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
@@ -6114,6 +6146,7 @@ class Job(Held[V]):
                     keep_result,
                     retry_after_max,
                     detached,
+                    reuse_id,
                     timeout,
                 ],
             )
@@ -6151,6 +6184,7 @@ class Job(Held[V]):
         keep_result: bool | None = None,
         retry_after_max: float | timedelta | None = None,
         detached: bool = False,
+        reuse_id: bool = False,
     ) -> str:
         """Adds a child task, once for all runs, and returns its id. It has the tenant, the priority and the headers of
         this task, unless the options name them. A child that no other task waits for is cancelled when this task is
@@ -6183,6 +6217,7 @@ class Job(Held[V]):
             keep_result: Whether its result is kept. If not, `result` waits for its end and returns nothing. Default: as its kind says, or yes.
             retry_after_max: The longest pause after a failure. The two pauses are one setting: a task that names one gets neither from its kind. In seconds. Default: 5 min, or `retry_after` if that is longer.
             detached: As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then.
+            reuse_id: Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
 
         Errors: those of the pool's `enqueue`, where each run gets a `ConflictError` again; `InvalidError` for a child
         with the key of this task.
@@ -6221,6 +6256,7 @@ class Job(Held[V]):
                 keep_result,
                 retry_after_max,
                 detached,
+                reuse_id,
             ],
         )
 

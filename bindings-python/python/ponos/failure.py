@@ -16,7 +16,7 @@ from .errors import InvalidError
 from .run import GROUP
 
 #: How many characters of a message are kept, how many of the innermost frames, and the packages whose frames are not.
-MESSAGE, FRAMES, OURS = 2_000, 8, ("ponos", "ponos.app", "ponos.django", "asyncio")
+MESSAGE, FRAMES, OURS = 2_000, 8, ("ponos", "ponos.app", "ponos.django", "ponos.celery", "asyncio")
 
 #: How many errors of a group are named.
 MAX_GROUP_MEMBERS = 8
@@ -30,6 +30,17 @@ def described(error: BaseException) -> str:
     if (cause := error.__cause__ if error.__suppress_context__ else error.__context__) is not None:
         lines.append(f"caused by {_said(cause)}")
     return "".join(lines).rstrip().encode(errors="backslashreplace").decode()
+
+
+def class_path(error: BaseException) -> str:
+    """The dotted path of its class."""
+    return f"{type(error).__module__}.{type(error).__qualname__}"
+
+
+def named_by_path(error: BaseException) -> Exception:
+    """A copy whose class has the dotted path as its name. A pool stores only that name, and some frameworks need the path."""
+    copy: Exception = type(class_path(error), (Exception,), {"__module__": "builtins"})(str(error))
+    return copy.with_traceback(error.__traceback__)
 
 
 def described_members(error: BaseException) -> str:

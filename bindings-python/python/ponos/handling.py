@@ -19,6 +19,7 @@ from ._ponos import Handle, Pending
 from .errors import ClosedError, SuspendedError
 from .failure import decline_if_unreadable, described, is_from_signal, passes_cancel_on
 from .greenlets import confine_running_loop
+from .outcomes import encoded_result
 from .run import Run, blame
 
 V = TypeVar("V")
@@ -61,6 +62,8 @@ class _Call:
     failure_context: Context | None = None
     #: What its `def` handler has returned and what it has raised, if the event loop has to go on with that.
     outcome: tuple[Any, BaseException | None] | None = None
+    #: What its handler has returned, if there is middleware around it.
+    result: Any = None
 
     def tell(self, level: Level) -> None:
         """Each level cancels it only once: a second time would interrupt its `finally` blocks."""
@@ -333,19 +336,14 @@ class Handlers(Generic[V]):
         """The end of a call that has returned. Its work is done, so it must not run again."""
         if self._codec is None or out is None:
             return number
-        try:
-            data = self._codec.encode_result(out)
-            return [number, b"".join([data.encode() if isinstance(data, str) else data])]
-        except Exception as error:  # noqa: BLE001 (a codec may raise anything)
-            job.give_up(f"its result cannot be encoded: {described(error)}")
-            _log.exception("the result of %s %s cannot be encoded", job.kind, job.id)
-            return number
+        data = encoded_result(self._codec, job, out)
+        return number if data is None else [number, data]
 
     def _forget(self, number: int) -> None:
         call = self._running.pop(number)
         call.task = None  # which may go on with another handler
         call.failure_context = None  # which refers to the call
-        call.outcome = None
+        call.outcome = call.result = None
         if self._job is None:
             call.given = None  # an event that is done counts as lost, but its handler was not stopped
         elif call.given._run is not None:

@@ -8,19 +8,29 @@ import copy
 import math
 import time
 from collections.abc import Awaitable
-from typing import Any
+from typing import Any, TypeVar
 
 from .adding import AddingTask, finish_enqueues, wait_for_enqueues
 from .calls import Job
 from .codec import Codec, known
 from .drivers import runner_of
-from .encode import checked_items
+from .encode import by_name, checked_items
 from .error import PonosError
 from .errors import SuspendedError
-from .failure import decline_if_unreadable, described, described_members, passes_cancel_on
+from .failure import (
+    class_path,
+    decline_if_unreadable,
+    described,
+    described_members,
+    named_by_path,
+    passes_cancel_on,
+)
 from .greenlets import confine_running_loop, run_in_own_loop, watch_exit_code
 from .handling import _Call, _current, has_failure_log, keep_failure_context, log_failure, stand_in, unwind
 from .lending import adopt, lender
+from .once import check_retry_if
+from .options import TaskOptions
+from .outcomes import encoded_result, refuse_result
 from .run import Run, blame
 from .task_branches import TaskWait
 from .thread_branches import ThreadWait
@@ -40,12 +50,16 @@ __all__ = [
     "adopter",
     "as_handler",
     "blame",
+    "check_enqueue",
+    "check_retry_if",
     "check_timeout",
     "checked_items",
+    "class_path",
     "confine_running_loop",
     "decline_if_unreadable",
+    "described",
     "described_members",
-    "encode_result",
+    "encoded_result",
     "enter",
     "finish_enqueues",
     "hand_over",
@@ -54,11 +68,15 @@ __all__ = [
     "is_suspended",
     "join_called",
     "keep_failure_context",
+    "keep_result",
+    "kept_result",
     "lease_end",
     "lender",
     "log_failure",
+    "named_by_path",
     "note_lost_process",
     "passing_results",
+    "refuse_result",
     "restoring",
     "run_in_own_loop",
     "runner_of",
@@ -72,15 +90,12 @@ __all__ = [
     "watch_exit_code",
 ]
 
+T = TypeVar("T")
+
 
 def task_codec(codec: Codec[Any] | None) -> Any:
     """What the jobs of a pool with this codec use."""
     return known(codec).for_tasks()
-
-
-def encode_result(codec: Codec[Any] | None, result: object) -> bytes:
-    """What a handler has returned, as a worker of a pool with this codec stores it."""
-    return b"".join([task_codec(codec).encode_result(result)])
 
 
 def passing_results(codec: Codec[Any] | None) -> Any:
@@ -111,9 +126,27 @@ def is_suspended(job: Job[Any]) -> bool:
     return False
 
 
+def keep_result(result: T) -> T:
+    """Keeps what a handler has returned, for the middleware around it."""
+    call = _current.get()
+    if call.given is not None:
+        call.result = result
+    return result
+
+
+def kept_result() -> object:
+    """What the current handler has returned."""
+    return _current.get().result
+
+
 def has_failed(job: Job[Any], error: BaseException) -> bool:
     """Whether the error of its handler is more than the answer to a suspension or a cancel."""
     return not is_suspended(job) and not passes_cancel_on(job, described(error))
+
+
+def check_enqueue(pool: Any, kind: str, payload: object, options: TaskOptions) -> str:
+    """Makes the checks of `Pool.enqueue` that need no round trip. Returns the id that a task with a `task_id` gets."""
+    return str(pool._ask("pool.check_enqueue", kind, pool._encode(payload), by_name(**options)))
 
 
 def check_timeout(job: Job[Any], timeout: object) -> None:

@@ -7,8 +7,8 @@ import queue
 import sys
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import nullcontext
-from contextvars import copy_context
+from contextlib import AbstractContextManager, nullcontext
+from contextvars import ContextVar, copy_context
 from datetime import timedelta
 from inspect import isawaitable, iscoroutine, iscoroutinefunction
 from traceback import walk_stack
@@ -28,6 +28,11 @@ from .thread_branches import ThreadWait
 
 #: Stands for the result of a function whose time is over.
 _TIMED_OUT = object()
+
+#: Gets the name of a step, and returns a context manager for one try of it.
+around_steps: ContextVar[Callable[[str], AbstractContextManager[object]]] = ContextVar(
+    "ponos_around_steps", default=nullcontext
+)
 
 
 class Once:
@@ -49,10 +54,7 @@ class Once:
             raise TypeError(
                 f"once takes a function, not a {type(function).__name__}: write `f` or `lambda: f(x)`"
             )
-        # What these return is always true.
-        is_no_predicate = isinstance(retry_if, type) or iscoroutinefunction(retry_if)
-        if retry_if is not None and (is_no_predicate or not callable(retry_if)):
-            raise TypeError("retry_if takes a plain function: write `lambda error: isinstance(error, X)`")
+        check_retry_if(retry_if)
         self._job = job
         self._name = name
         self._function = function
@@ -130,7 +132,8 @@ class Once:
         # Python 3.10 does not count cancellations. One that is yet to be raised is counted already.
         cancels = task.cancelling() - task._must_cancel if hasattr(task, "cancelling") else None
         try:
-            result = await (self._call() if self._timeout is None else self._call_in_task(self._timeout))
+            with around_steps.get()(self._name):
+                result = await (self._call() if self._timeout is None else self._call_in_task(self._timeout))
         except BaseException as error:
             if not _is_failure(error, is_cancelled=cancels is None or task.cancelling() > cancels):
                 self._abandon()
@@ -143,7 +146,8 @@ class Once:
     def _try_in_thread(self) -> Any:
         threads = threading.enumerate()
         try:
-            result = self._function() if self._timeout is None else self._call_in_thread(self._timeout)
+            with around_steps.get()(self._name):
+                result = self._function() if self._timeout is None else self._call_in_thread(self._timeout)
         except _Unfinished:
             self._run.unfinished += (self._name,)
             raise
@@ -218,6 +222,14 @@ class Once:
 
     def _abandon(self) -> None:
         self._job._tell("job.abandon_once", self._name)
+
+
+def check_retry_if(retry_if: Any) -> None:
+    """Refuses what is no predicate."""
+    # What these return is always true.
+    is_no_predicate = isinstance(retry_if, type) or iscoroutinefunction(retry_if)
+    if retry_if is not None and (is_no_predicate or not callable(retry_if)):
+        raise TypeError("retry_if takes a plain function: write `lambda error: isinstance(error, X)`")
 
 
 def _is_failure(error: BaseException, *, is_cancelled: bool) -> bool:

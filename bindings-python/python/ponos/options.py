@@ -134,6 +134,10 @@ class ScheduleOptions(TypedDict, total=False):
     """
     detached: bool
     """As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then."""
+    reuse_id: bool
+    """Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a
+    dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
+    """
     cron: str | None
     """A cron expression: minute, hour, day of the month, month, day of the week. With six fields, the first is for
     seconds. It may have names, ranges that wrap ("FRI-MON"), "L", "15W", "FRI#2" and "5L", or be "@daily" or
@@ -253,6 +257,10 @@ class TaskOptions(TypedDict, total=False):
     """
     detached: bool
     """As a child, it goes on when its parent is done or cancelled. Default: it is cancelled then."""
+    reuse_id: bool
+    """Its `task_id` is free again when the task that has it has ended. That one is then deleted, also if it is a
+    dead letter. Only `enqueue` takes this. Default: the id is taken for as long as its task is kept.
+    """
 
 
 class WorkOptions(TypedDict, total=False):

@@ -18,7 +18,9 @@ from . import App, Enqueue, Job, Message, Middleware, StreamEvent, __version__, 
 from .encode import Headers
 from .error import PonosError
 from .errors import SuspendedError
-from .hosting import is_suspended
+from .hosting import is_suspended, kept_result
+from .once import around_steps
+from .outcomes import failure_of_return
 
 __all__ = ["instrument", "process", "send", "send_batch"]
 
@@ -36,8 +38,12 @@ class _Stream(Protocol):
     def name(self) -> str: ...
 
 
-def instrument(pool: P) -> P:
-    """Gives each enqueue and each handler a span. An `App` is changed; of a pool, use the one that is returned."""
+def instrument(pool: P, *, name_by_kind: bool = False) -> P:
+    """Gives each enqueue, handler and step a span. An `App` is changed; of a pool, use the one that is returned.
+
+    Args:
+        name_by_kind: The name of a span has the kind of its task, as in `process send`. Default: it has the name of the pool.
+    """
     middleware, name = (
         (pool.middleware, pool.pool) if isinstance(pool, App) else (Middleware(), cast(Any, pool).name)
     )
@@ -50,18 +56,25 @@ def instrument(pool: P) -> P:
             return
         given = call.options.get("headers")
         with _send(name, len(call.payloads), [given], {"messaging.ponos.kind": call.kind}) as [headers]:
+            if name_by_kind:
+                trace.get_current_span().update_name(f"send {call.kind}")
             call.options["headers"] = headers
             yield
 
     @middleware.around_handler
-    def handle(job: Job[Any]) -> AbstractContextManager[Span]:
+    def handle(job: Job[Any]) -> Iterator[None]:
         about = {
             "messaging.message.id": job.id,
             "messaging.ponos.kind": job.kind,
             "messaging.ponos.attempt": job.attempt,
         }
         creation = context.set_value(_JOB, job, _extract(job.headers))
-        return _process(name, creation, about)
+        with _process(name, creation, about) as span, _step_spans():
+            if name_by_kind:
+                span.update_name(f"process {job.kind}")
+            yield
+            if (failure := failure_of_return(job, kept_result())) is not None:
+                _fail(span, "task_failed", failure)
 
     return pool if isinstance(pool, App) else middleware.wrap(pool)
 
@@ -135,11 +148,31 @@ def _span(
         "messaging.destination.name": name,
         **about,
     }
+    with _recorded(f"{operation} {name}", kind, attributes, [link for link in links if link]) as span:
+        yield span
+
+
+@contextmanager
+def _step_spans() -> Iterator[None]:
+    outer = around_steps.get()
+    around_steps.set(
+        lambda name: _recorded(f"step {name}", SpanKind.INTERNAL, {"messaging.ponos.step": name}, [])
+    )
+    try:
+        yield
+    finally:
+        around_steps.set(outer)  # `reset` would fail if the handler has gone on in another context
+
+
+@contextmanager
+def _recorded(
+    name: str, kind: SpanKind, attributes: Mapping[str, Any], links: Sequence[Link]
+) -> Iterator[Span]:
     with _tracer.start_as_current_span(
-        f"{operation} {name}",
+        name,
         kind=kind,
         attributes=attributes,
-        links=[link for link in links if link],
+        links=links,
         # OpenTelemetry would miss a cancellation, which is how a time limit ends a handler.
         record_exception=False,
         set_status_on_exception=False,
@@ -149,9 +182,13 @@ def _span(
         except BaseException as error:
             if _is_failure(error):
                 span.record_exception(error)
-                span.set_attribute("error.type", _error_type(error))
-                span.set_status(StatusCode.ERROR, str(error))
+                _fail(span, _error_type(error), str(error))
             raise
+
+
+def _fail(span: Span, error_type: str, message: str) -> None:
+    span.set_attribute("error.type", error_type)
+    span.set_status(StatusCode.ERROR, message)
 
 
 def _is_failure(error: BaseException) -> bool:

@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "61dd95b87e010933"
+SCHEMA = "63a61d6f1e16c3e0"
 
 
 class Announcement(Data, Generic[V]):
@@ -329,7 +329,7 @@ class ErrorGroup(Data):
     ]
     """Their state."""
     error_pattern: str
-    """The first line of their errors, with "…" for numbers, ids and addresses. A filter takes it as `error_pattern`."""
+    """The first line of their errors and its cause, with "…" for what varies. A filter takes it as `error_pattern`."""
     tasks: int
     """The number of these tasks."""
     latest_task: str

@@ -9,7 +9,7 @@ from collections.abc import AsyncIterable, AsyncIterator, Callable, Coroutine, G
 from typing import Any, TypeVar
 from weakref import WeakKeyDictionary
 
-from . import system
+from . import system, write_hook
 from ._ponos import Handle, Pending, Queue, is_due, shutdown
 from .adding import watch_exit
 from .deprecated import awaitable
@@ -48,6 +48,8 @@ async def do(ask: Callable[..., Any], *args: object) -> Any:
     """Asks the core, and waits for the answer; to be cancelled here cancels the call."""
     if not _forked:  # a fork leaves no event loop running, and the core has the better error for that
         asyncio.get_running_loop()  # without one, the call would block its thread
+    if write_hook.hooks:
+        write_hook.report(*args)
     answer = None
     try:
         answer = ask(*args)
@@ -62,9 +64,11 @@ async def do(ask: Callable[..., Any], *args: object) -> Any:
 
 def answer(event: Any, *args: object) -> Any:
     """Answers an event: awaited like any other call, unless its sink is of `ponos.sync` or the caller is a `def` handler."""
-    if event._waits:
-        return event._ask(*args)
-    return awaitable(event._ask(*args)) if cannot_await() else do(event._ask, *args)
+    if not event._waits and not cannot_await():
+        return do(event._ask, *args)
+    if write_hook.hooks:
+        write_hook.report(*args)
+    return event._ask(*args) if event._waits else awaitable(event._ask(*args))
 
 
 T = TypeVar("T")

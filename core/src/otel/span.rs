@@ -6,7 +6,7 @@ use opentelemetry::trace::{FutureExt, Link, SpanContext, SpanKind, Status, Trace
 use opentelemetry::{Context, KeyValue, global};
 
 use super::headers::{Headers, extract, inject};
-use crate::pool::Job;
+use crate::pool::{Job, ObservedStep};
 
 /// A span that ends when it is dropped.
 pub(super) struct Span {
@@ -48,6 +48,15 @@ impl Span {
     pub(super) fn process(destination: &str, creation: &Context, attributes: Vec<KeyValue>) -> Self {
         let links = [creation, &Context::current()].into_iter().filter_map(valid_span).collect();
         Self::start("process", SpanKind::Consumer, destination, creation, links, attributes)
+    }
+
+    /// Starts a child of the current span.
+    pub(super) fn step(name: &str) -> Self {
+        let tracer = global::tracer("ponos");
+        let builder = tracer.span_builder(format!("step {name}"));
+        let span =
+            builder.with_attributes([KeyValue::new("messaging.ponos.step", name.to_owned())]).start(&tracer);
+        Self { context: Context::current_with_span(span), has_returned: false }
     }
 
     fn start(
@@ -98,6 +107,20 @@ impl Span {
     }
 }
 
+impl ObservedStep for Span {
+    fn enter(&mut self, part: &mut dyn FnMut()) {
+        let _current = self.context.clone().attach();
+        part();
+    }
+
+    fn end(&mut self, error: Option<String>) {
+        self.has_returned = true;
+        if let Some(error) = error {
+            self.fail("_OTHER", error);
+        }
+    }
+}
+
 impl Drop for Span {
     fn drop(&mut self) {
         // A worker drops a handler whose time is over, so that one never returns its error.
@@ -107,6 +130,13 @@ impl Drop for Span {
         }
         self.context.span().end();
     }
+}
+
+/// The pool counts the attempt of the current span as failed, although its handler has returned.
+pub(super) fn fail_current(reason: String) {
+    let context = Context::current();
+    context.span().set_attribute(KeyValue::new("error.type", "task_failed"));
+    context.span().set_status(Status::error(reason));
 }
 
 fn valid_span(context: &Context) -> Option<SpanContext> {

@@ -68,6 +68,8 @@ pub use shared::filter::TaskFilter;
 pub use shared::states::TaskState;
 pub use shared::task::Task;
 pub use whose::Whose;
+#[cfg(feature = "opentelemetry")]
+pub(crate) use worker::step_observer::ObservedStep;
 pub use worker::{Done, Handlers, Job, Next, Worker};
 
 pub(crate) use parts::{destroy, open};

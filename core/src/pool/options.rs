@@ -207,6 +207,9 @@ pub struct TaskOptions {
     pub keep_result: Option<bool>,
     /// Whether it goes on after the task that has [started](super::Job::start) it as a child. Default: it is cancelled then.
     pub detached: bool,
+    /// Whether its [id](Self::id) is free again when the task that has it has ended. That one is then deleted, also if it is a dead
+    /// letter. Default: the id is taken for as long as its task is kept.
+    pub reuses_id: bool,
     /// Whether the retries and the backoff were set, even if to their usual values. Then the defaults of its kind do not apply.
     is_set: (bool, bool),
     /// Whether the priority was set to 0. Then a child does not get that of its parent.
@@ -368,6 +371,13 @@ impl TaskOptions {
     #[must_use]
     pub const fn detached(mut self) -> Self {
         self.detached = true;
+        self
+    }
+
+    /// Makes its id [free again](Self::reuses_id) when the task that has it has ended.
+    #[must_use]
+    pub const fn reuse_id(mut self) -> Self {
+        self.reuses_id = true;
         self
     }
 

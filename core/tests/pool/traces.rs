@@ -169,3 +169,28 @@ async fn a_handler_has_an_error_type_unless_its_task_is_suspended() -> Result<()
     }
     Ok(())
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_step_has_a_span_and_a_task_that_is_given_up_has_failed() -> Result<()> {
+    if ran_in_own_process() {
+        return Ok(());
+    }
+    let exported = export();
+    let pool = Ponos::open("memory://").await?.pool("mails").await?;
+    let handler = async |job: Job| {
+        job.once("reserve", async { Ok::<_, ponos::Error>("".into()) }).await?;
+        drop(job.once_retried("charge", 0, || async { Err("declined") }).await);
+        Ok::<_, ponos::Error>(ponos::pool::Done::GiveUp("no stock".into()))
+    };
+    let _worker = pool.work(otel::instrument(&pool, Handlers::new().on("send", handler))).await?;
+    pool.enqueue("send", "").await?;
+    let [reserve, charge, process] =
+        [(); 3].map(|()| exported.recv_timeout(Duration::from_secs(60)).expect("a span"));
+    assert_eq!((&*reserve.name, &reserve.status), ("step reserve", &Status::Unset));
+    assert_eq!(
+        (charge.parent_span_id, charge.status),
+        (process.span_context.span_id(), Status::error("declined"))
+    );
+    assert_eq!(attribute(&process, "error.type").as_deref(), Some("task_failed"));
+    Ok(())
+}

@@ -35,6 +35,8 @@ CASES: dict[str, tuple[str, list[str], Span, list[str], Span]] = {
     "then": ("producer", [], TASK | TWO, ["send", "send", "send"], ATTEMPT),
     "sleeps": ("producer", [], TASK, ["send"], ATTEMPT),
     "late": ("producer", [], TASK, ["send"], ATTEMPT),
+    "steps": ("producer", [], TASK, ["send"], ATTEMPT),
+    "dead": ("producer", [], TASK, ["send"], ATTEMPT | {"error.type": "task_failed"}),
     "refused": ("producer", [], {"messaging.ponos.kind": "", "error.type": "invalid"}, [], {}),
     "served": ("client", [GIVEN], {}, [GIVEN], GROUP),
     "batch": ("producer", [GIVEN], TWO, [GIVEN, "send"], GROUP),
@@ -97,7 +99,14 @@ def test_a_process_span_follows_the_context_of_its_message(
         assert found.pop("messaging.message.id")
         assert found == required("process", case) | attributes
         assert (span["kind"], span["links"]) == ("consumer", [span["parent"], *around])
-        assert span["failed"] == bool(error)
+        assert span["failed"] == ("error.type" in attributes)
+
+
+@pytest.mark.parametrize(("step", "has_failed"), [("reserve", False), ("charge", True)])
+def test_a_step_has_a_span_within_that_of_its_handler(spans, step, has_failed):
+    [handler], [span] = named(spans, "process steps"), named(spans, f"step {step}")
+    assert (span["parent"], span["kind"], span["failed"]) == (handler["id"], "internal", has_failed)
+    assert span["attributes"]["messaging.ponos.step"] == step
 
 
 @pytest.mark.parametrize("processes", ["0", "1"])

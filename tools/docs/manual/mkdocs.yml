@@ -103,6 +103,7 @@ nav:
           - reference/errors.md
           - reference/limits.md
           - reference/metrics.md
+          - reference/celery.md
           - api.md
       - Exact rules:
           - guarantees.md
@@ -126,6 +127,7 @@ nav:
       - benchmarks.md
       - coming-from.md
       - celery.md
+      - celery-gradual.md
       - changelog.md
       - security.md
   - Internals:

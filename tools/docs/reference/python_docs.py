@@ -13,7 +13,15 @@ from functools import cached_property
 from pathlib import Path
 
 #: The modules that programs import from. One that the package does not have is skipped.
-MODULES = ("ponos", "ponos.sync", "ponos.otel", "ponos.django")
+MODULES = (
+    "ponos",
+    "ponos.sync",
+    "ponos.otel",
+    "ponos.django",
+    "ponos.celery",
+    "ponos.celery.exceptions",
+    "ponos.celery.schedules",
+)
 
 
 @dataclass

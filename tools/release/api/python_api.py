@@ -15,7 +15,15 @@ from mypy.modulefinder import BuildSource
 from mypy.options import Options
 from mypy.typevars import fill_typevars
 
-MODULES = ("ponos", "ponos.sync", "ponos.otel", "ponos.django")
+MODULES = (
+    "ponos",
+    "ponos.sync",
+    "ponos.otel",
+    "ponos.django",
+    "ponos.celery",
+    "ponos.celery.exceptions",
+    "ponos.celery.schedules",
+)
 
 #: Special methods that every object has, or that programs do not call themselves.
 UNCALLED = {

@@ -23,7 +23,7 @@ subjects() {
     "") echo '[^/]*' ;;
     map) echo 'map|watch|txn|cache|codec|typed' ;;
     stream) echo 'stream|sink|serve|merge|opening' ;;
-    pool) echo 'pool|durable|app|task_values|deploy|unawaited|handlers|worker|processes|middleware|failure|coming_from|examples' ;;
+    pool) echo 'pool|durable|app|task_values|deploy|unawaited|handlers|worker|processes|middleware|failure|retry_if|coming_from|examples' ;;
     ring) echo 'ring|ring_applications' ;;
     *) echo "PONOS_PRIMITIVE is map, stream, pool or ring, not $PONOS_PRIMITIVE" >&2 && return 2 ;;
     esac
@@ -79,6 +79,14 @@ test_dashboard() {
     mapfile -t folders < <(node_folders tests/system/dashboard long)
     mapfile -t files < <(test_files "${folders[@]:?no tests}")
     node --test --test-concurrency=1 --test-reporter=spec "${files[@]:?no tests}"
+}
+
+# The rows of docs/coming-from.md, on BullMQ and on the installed npm package.
+test_bullmq() {
+    local folders files
+    mapfile -t folders < <(node_folders tests/system/bullmq long)
+    mapfile -t files < <(test_files "${folders[@]:?no tests}")
+    node --test --test-reporter=spec "${files[@]:?no tests}"
 }
 
 # Passes the output of `go test` on. After a timeout it repeats where tests and examples stood: the stacks of all goroutines are long.

@@ -11,6 +11,7 @@ import ponos.PonosJob
 import ponos.Pool
 import ponos.Stream
 import ponos.StreamEvent
+import ponos.now
 
 private const val ID = "messaging.message.id"
 private const val KIND = "messaging.ponos.kind"
@@ -49,7 +50,10 @@ public suspend fun <R> process(pool: Pool<*>, job: PonosJob<*>, work: suspend ()
         .put(ID, job.id)
         .put(KIND, job.kind)
         .put("messaging.ponos.attempt", job.attempt.toLong())
-    return processing(pool.name, job.headers, attributes, work)
+    return processing(pool.name, job.headers, attributes) {
+        // The result is encoded only after this has returned, so its size is not known here.
+        work().also { (job.handle.now("job.failure_of_return", 0L) as? String)?.let(::failCurrentSpan) }
+    }
 }
 
 /** Runs the work on an event in a span, in the trace of its publisher. */

@@ -15,6 +15,7 @@ import kotlinx.coroutines.withContext
 import ponos.CurrentJob
 import ponos.Headers
 import ponos.PonosException
+import ponos.StepObserver
 import ponos.suspension
 
 private val wordStart = Regex("(?<=.)(?=[A-Z])")
@@ -67,9 +68,25 @@ private suspend fun <R> inSpan(
         .setAttribute("messaging.destination.name", destination)
         .setAllAttributes(attributes.build())
     for (link in links) builder.addLink(link)
-    val span = builder.startSpan()
+    return recording(builder.startSpan(), parent, work)
+}
+
+internal object StepSpans : StepObserver() {
+    override suspend fun <R> observe(name: String, run: suspend () -> R): R {
+        val builder = GlobalOpenTelemetry.getTracer("ponos").spanBuilder("step $name")
+        val span = builder.setAttribute("messaging.ponos.step", name).startSpan()
+        // A change of the context drops the result of a cancelled coroutine, but finished work has to be stored.
+        var finished: Result<R>? = null
+        val outcome = runCatching {
+            recording(span, Context.current()) { run().also { finished = Result.success(it) } }
+        }
+        return (finished ?: outcome).getOrThrow()
+    }
+}
+
+private suspend fun <R> recording(span: Span, parent: Context, work: suspend () -> R): R {
     try {
-        return withContext(parent.with(span).asContextElement()) { work() }
+        return withContext(parent.with(span).asContextElement() + StepSpans) { work() }
     } catch (error: Throwable) {
         // A task that waits has not failed.
         if (!isSuspended()) span.fail(error)
@@ -85,6 +102,11 @@ private fun Span.fail(error: Throwable) {
     recordException(error)
     setAttribute("error.type", errorType(error))
     setStatus(StatusCode.ERROR, error.message.orEmpty())
+}
+
+/** The pool counts the attempt as failed, although its handler has returned. */
+internal fun failCurrentSpan(reason: String) {
+    Span.current().setAttribute("error.type", "task_failed").setStatus(StatusCode.ERROR, reason)
 }
 
 /** The classes of Ponos are named after the kinds, which other languages write as `not_found`. */

@@ -23,6 +23,7 @@ from .connection import Connection, PinnedUrls, Shared
 from .identity import Identity, calling_module
 from .middleware import Enqueue, Middleware
 from .relay import Relay
+from .retries import retried_if
 from .task_function import TaskFunction, explain_missing_methods, handler_of
 
 if TYPE_CHECKING:
@@ -48,6 +49,8 @@ class TaskDefaults(TaskOptions, KindOptions, total=False):
 
     on_dead: str | Callable[..., object] | None  # type: ignore[misc]
     """A function of this app, or its kind. It gets a task for each dead letter, with the same arguments: see `KindOptions`."""
+    retry_if: Callable[[Exception], bool] | None
+    """Whether an error of the function gets the retries of its task. If not, the task is given up at once. Default: each does."""
 
 
 class Decorator(Protocol):
@@ -146,6 +149,8 @@ class App(Generic[V]):
         self.name = name
         self.strict = strict
         self._module = calling_module()
+        #: What a child process imports before the modules of the app.
+        self._first_modules: list[str] = []
         self._defaults: dict[str, TaskDefaults] = {}
         self._kinds: list[tuple[object, str]] = []
         self._schedules: dict[tuple[str | None, str], tuple[str, V, ScheduleOptions]] = {}
@@ -212,6 +217,12 @@ class App(Generic[V]):
             handler = handler_of(function, arguments)
         if arguments.is_handler:
             explain_missing_methods(function, kind)
+        if (retry_if := defaults.get("retry_if")) is not None:
+            if defaults.get("workflow"):
+                raise InvalidError(
+                    "an error that leaves a workflow is never retried: give retry_if to its steps"
+                )
+            handler = retried_if(retry_if, handler)
         if defaults:
             if not self._defaults:
                 self.middleware._enqueue.insert(0, self._add_defaults)

@@ -26,7 +26,7 @@ class Arguments:
         signature = _signature(function)
         parameters = list(signature.parameters.values())
         first, others = next(iter(parameters), None), parameters[1:]
-        is_first = first is not None and first.kind is not Parameter.KEYWORD_ONLY
+        is_first = first is not None and first.kind not in (Parameter.KEYWORD_ONLY, Parameter.VAR_KEYWORD)
         hint = self._hint(first.annotation) if first else None
         is_job = is_first and (_is_job(hint) or (hint is None and getattr(first, "name", "") == "job"))
         is_open = is_first and (
@@ -91,8 +91,18 @@ class Arguments:
         for name, value in self._signature.bind(*args, **named).arguments.items():
             written = self._types[name].write(value)
             is_spread = self._signature.parameters[name].kind is Parameter.VAR_KEYWORD
+            if is_spread:
+                self._check_keywords(written)
             payload |= written if is_spread else {name: written}
         return payload
+
+    def _check_keywords(self, keywords: Mapping[str, Any]) -> None:
+        """In a payload, such a keyword would take the place of the parameter with its name."""
+        for name, each in self._signature.parameters.items():
+            if name in keywords and each.kind in (Parameter.VAR_POSITIONAL, Parameter.POSITIONAL_ONLY):
+                raise TypeError(
+                    f"the keyword {name} of {self._kind!r} has the name of a parameter: rename that parameter"
+                )
 
     def call(self, payload: object) -> tuple[Sequence[Any], Mapping[str, Any]]:
         """The positional and the named arguments of a payload; a `TypeError` or another error if it does not fit."""

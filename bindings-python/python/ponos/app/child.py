@@ -199,11 +199,7 @@ def _run(
         if logs_here and hosting.has_failed(job, error):
             hosting.log_failure(job, error)
         return None, _failure(error, is_logged=logs_here)
-    try:
-        return None if out is None else hosting.encode_result(app.codec, out), None
-    except Exception as error:  # noqa: BLE001 (the work is done, and must not run again)
-        job.give_up(f"its result cannot be encoded: {type(error).__name__}: {_message(error)}")
-        return None, None
+    return hosting.encoded_result(hosting.task_codec(app.codec), job, out), None
 
 
 def _failure(error: BaseException, is_logged: bool = False) -> tuple[str, str, bool]:

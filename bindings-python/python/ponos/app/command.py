@@ -69,6 +69,11 @@ def worker_command(words: list[str]) -> None:
         help="replace a child process that holds more after a task",
     )
     worker.add_argument("--group", help="the group of workers that it belongs to (default)")
+    worker.add_argument(
+        "--queue",
+        action="append",
+        help="for an app of ponos.celery: run this queue; may be repeated (its default queue)",
+    )
     worker.add_argument("--grace", type=float, help="how many seconds running tasks may take to finish (30)")
     worker.add_argument("--url", help="the server, instead of that of the app")
     worker.add_argument(
@@ -76,7 +81,7 @@ def worker_command(words: list[str]) -> None:
     )
     given = {name: value for name, value in vars(worker.parse_args(words)).items() if value is not None}
     log_lines.install()
-    app = find(given.pop("app"), worker.error)
+    app = find(given.pop("app"), worker.error, ",".join(given.pop("queue", [])))
     if given.get("processes") == 0:
         app.max_tasks = app.max_memory = None
     for name in ("url", "processes", "max_tasks", "max_memory"):
@@ -94,8 +99,8 @@ def megabytes(text: str) -> int:
     return int(text) * 2**20
 
 
-def find(name: str, wrong: Callable[[str], NoReturn]) -> App[Any]:
-    """The app of this name, or what is wrong with the name."""
+def find(name: str, wrong: Callable[[str], NoReturn], queues: str = "") -> App[Any]:
+    """The app of this name, or what is wrong with the name. `queues` has commas between its names."""
     module_name, _, attribute = name.partition(":")
     if not module_name or not attribute:
         wrong(f'"{name}" has to name a module and its app, such as tasks:app')
@@ -107,6 +112,10 @@ def find(name: str, wrong: Callable[[str], NoReturn]) -> App[Any]:
             raise  # the module is there, and misses another
         wrong(f"there is no module {error.name} in {os.getcwd()} or where Python looks for modules")
     app = getattr(module, attribute, None)
+    if (prepare := getattr(type(app), "__ponos_worker__", None)) is not None:
+        app = prepare(app, name, [each.strip() for each in queues.split(",") if each.strip()])
+    elif queues and isinstance(app, App):
+        wrong(f"{name} has no queues: only an app of ponos.celery takes --queue")
     if not isinstance(app, App):
         apps = [f"{module_name}:{each}" for each, value in vars(module).items() if isinstance(value, App)]
         known = f"it has {', '.join(apps)}" if apps else "create one with ponos.App(url, pool)"

@@ -20,6 +20,7 @@ class Application(Protocol):
     processes: int
     max_tasks: int | None
     max_memory: int | None
+    _first_modules: list[str]
     _urls: PinnedUrls
     _starts: list[Callable[[], object]]
     _stops: list[Callable[[], object]]

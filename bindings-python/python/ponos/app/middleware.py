@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import inspect
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager
@@ -72,8 +73,10 @@ class Middleware:
     def __init__(self) -> None:
         self._enqueue: list[Around] = []
         self._handler: list[Around] = []
-        #: A framework's check. It gets the kind of each task that is stored outside the program's transaction.
-        self._before_store: Callable[[str], None] | None = None
+        #: A framework's defaults. They fill in what all other functions have left open.
+        self._last: list[Around] = []
+        #: A framework's kind and priority for the last task of a batch, if it has declared that.
+        self._declaration_of: Callable[[str], tuple[str, int] | None] = lambda _: None
 
     def around_enqueue(self, function: F) -> F:
         """Adds a function that takes an `Enqueue`. It runs around `enqueue`, `enqueue_many`, `enqueue_batch`, `enqueue_batch_with`,
@@ -97,19 +100,25 @@ class Middleware:
         return cast(P, _Wrapped(pool, self))
 
     def _sees_enqueues(self) -> bool:
-        return bool(self._enqueue or self._before_store)
+        return bool(self._enqueue or self._last)
+
+    def _enqueue_layers(self) -> list[Around]:
+        return [*self._enqueue, *self._last]
 
     def _wrap_handler(self, handler: Around) -> Around:
         if not callable(handler) or not (self._sees_enqueues() or self._handler):
             return handler
 
+        def run(job: Any) -> Any:
+            return then(handler(job), hosting.keep_result)
+
         async def awaited(job: Any) -> Any:
             job = self.wrap(job) if self._sees_enqueues() else job
-            return await _awaited_within([*self._handler, _FailureContext], job, partial(handler, job))
+            return await _awaited_within([*self._handler, _FailureContext], job, partial(run, job))
 
         def called(job: Any) -> Any:
             job = self.wrap(job) if self._sees_enqueues() else job
-            return _called_within([*self._handler, _FailureContext], job, partial(handler, job))
+            return _called_within([*self._handler, _FailureContext], job, partial(run, job))
 
         return awaited if is_async(handler) else called
 
@@ -164,20 +173,23 @@ class _Wrapped:
         if timeout is not None:
             hosting.check_timeout(inner, timeout)
         is_statement = method == "enqueue_statement"
-        if self._middleware._before_store and method.startswith("enqueue") and not is_statement:
-            self._middleware._before_store(given["kind"])
         # Middleware for an enqueue has to run however the task is added.
         shown: Any = "enqueue" if is_statement or method == "enqueue_and_notify" else method
         call = Enqueue(shown, given["kind"], payloads, cast(TaskOptions, options))
 
         def send() -> Any:
-            changed = {"payloads": call.payloads} if "payloads" in given else {"payload": call.payloads[0]}
+            changed: dict[str, Any] = (
+                {"payloads": call.payloads} if "payloads" in given else {"payload": call.payloads[0]}
+            )
             add = inner.start if method == "call" else getattr(inner, method)
+            if "then" in given and (declared := self._middleware._declaration_of(given["then"])):
+                add = partial(inner.enqueue_batch_with, then_priority=declared[1])
+                changed["then"] = declared[0]
             return add(**(given | changed | {"kind": call.kind}), **call.options)
 
         is_awaited = isinstance(inner, Pool) or (isinstance(inner, Job) and on_event_loop())
         within = _awaited_within if is_awaited and not is_statement else _called_within
-        added = within(self._middleware._enqueue, call, send)
+        added = within(self._middleware._enqueue_layers(), call, send)
         if method == "call":
             return then(added, lambda _: hosting.join_called(inner, given["name"], result_type, timeout))
         return added
@@ -192,7 +204,28 @@ class _Wrapped:
             return then(run(statement), lambda _: inner.task(statement.task_id))
 
         within = _awaited_within if isinstance(inner, Pool) else _called_within
-        return within(self._middleware._enqueue, call, send)
+        return within(self._middleware._enqueue_layers(), call, send)
+
+    def _prepare(
+        self, kind: str, payload: object, options: TaskOptions
+    ) -> tuple[str, Callable[[], Any]] | None:
+        """Passes the middleware and the checks of `enqueue` now. Returns the id, and the function that sends the task.
+
+        It returns `None` if middleware has caught an error of the checks."""
+        inner = self._inner
+        call = Enqueue("enqueue", kind, [payload], options.copy())
+
+        def check() -> tuple[str, Callable[[], Any]]:
+            # Middleware may go on to change what it was given.
+            kind, payload, options = call.kind, copy.deepcopy(call.payloads[0]), call.options.copy()
+            return hosting.check_enqueue(inner, kind, payload, options), partial(
+                inner.enqueue, kind, payload, **options
+            )
+
+        prepared: tuple[str, Callable[[], Any]] | None = _called_within(
+            self._middleware._enqueue_layers(), call, check
+        )
+        return prepared
 
     def __repr__(self) -> str:
         return repr(self._inner)

@@ -226,7 +226,7 @@ def _setup(app: Application) -> Setup:
     ]
     if not places:
         raise InvalidError("child processes import the app: make it a global variable of a module")
-    modules = [module for module, _ in places]
+    modules = [*app._first_modules, *(module for module, _ in places)]
     modules += [getattr(handler, "__module__", None) or __name__ for handler in app.handlers.values()]
     return Setup(
         os.getpid(),

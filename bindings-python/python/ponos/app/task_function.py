@@ -86,7 +86,7 @@ class TaskFunction(Generic[P, R]):
         if not on_event_loop():
             return Enqueued(self._app.open_sync().pool.enqueue(self.kind, payload, **self._options), restore)
         # At once, so that a `def` function that is called on an event loop loses no task.
-        return Enqueued(hosting.AddingTask(self._app.open, partial(self._add, payload)), restore)
+        return Enqueued(hosting.AddingTask(self.kind, self._app.open, partial(self._add, payload)), restore)
 
     def _add(self, payload: object, connection: Any) -> Any:
         return connection.pool.enqueue(self.kind, payload, **self._options)
@@ -354,7 +354,7 @@ def handler_of(function: Callable[..., Any], arguments: Arguments) -> Callable[[
         try:
             return None if value is None else arguments.returned.write_result(value)
         except Exception as error:  # noqa: BLE001 (the work is done, and must not run again)
-            job.give_up(f"its result cannot be encoded: {error!a}")
+            hosting.refuse_result(job, error)
             return None
 
     async def finish(job: Any, work: Awaitable[object]) -> Any:

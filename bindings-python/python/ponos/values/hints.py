@@ -5,14 +5,23 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Mapping
 from dataclasses import fields, is_dataclass
+from fractions import Fraction
 from functools import lru_cache
+from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
+from pathlib import PurePath
 from types import NoneType, UnionType
 from typing import Annotated, Any, Final, TypeVar, Union, cast, get_args, get_origin, get_type_hints
+from zoneinfo import ZoneInfo
 
 from .annotations import annotations_of
 
 #: The types that JSON has beside arrays and objects.
 SCALARS = frozenset({str, int, float, bool, NoneType})
+
+#: The types of the standard library that are made from their text, and that msgspec does not know.
+TEXT_TYPES = (PurePath, IPv4Address, IPv6Address, IPv4Network, IPv6Network, ZoneInfo, Fraction)
+#: Such a value is an object with this key. Bare text has to arrive as text, whatever its annotation: released programs rely on that.
+TEXT_KEY = "$text"
 
 UNIONS = (Union, UnionType)
 

@@ -12,7 +12,7 @@ from typing import Any
 import msgspec
 
 from . import models
-from .hints import SCALARS
+from .hints import SCALARS, TEXT_KEY, TEXT_TYPES
 
 
 def plain(value: Any) -> Any:
@@ -47,6 +47,8 @@ def plain_key(key: object) -> str:
 def _unknown(value: object) -> Any:
     if models.is_pydantic(type(value)):
         return models.dumped(value, plain)
+    if isinstance(value, TEXT_TYPES):
+        return {TEXT_KEY: str(value)}
     if isinstance(value, (str, int, float)):  # of a subclass
         return json.loads(json.dumps(value))
     raise TypeError(f"an object of type {type(value).__name__} is not JSON serializable")

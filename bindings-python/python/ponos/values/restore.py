@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 from collections import Counter, OrderedDict, deque
-from collections.abc import Iterable, Mapping, Set  # noqa: PYI025 (the abstract one is meant)
+from collections.abc import Callable, Iterable, Mapping, Set  # noqa: PYI025 (the abstract one is meant)
 from contextlib import suppress
 from dataclasses import fields, is_dataclass
 from enum import EnumMeta
@@ -20,6 +20,8 @@ import msgspec
 from . import models
 from .hints import (
     SCALARS,
+    TEXT_KEY,
+    TEXT_TYPES,
     UNIONS,
     cached,
     class_of,
@@ -67,7 +69,21 @@ def _unknown(hint: Any, value: Any) -> Any:
         return value
     if models.is_pydantic(hint):
         return models.reader(hint)(json.dumps(value))
+    if _is_text_of(hint, value):
+        return _from_text(hint, value[TEXT_KEY])
     raise TypeError(f"JSON cannot be read as {hint}")
+
+
+def _is_text_of(hint: Any, value: Any) -> bool:
+    has_form = isinstance(value, dict) and len(value) == 1 and isinstance(value.get(TEXT_KEY), str)
+    return has_form and isinstance(hint, type) and issubclass(hint, TEXT_TYPES)
+
+
+def _from_text(kind: Callable[[str], object], text: str) -> object:
+    try:
+        return kind(text)
+    except (KeyError, ZeroDivisionError, OSError) as error:  # of a zone that is unknown, or of a fraction
+        raise ValueError(f"the text is no {kind}") from error
 
 
 def _by_parts(hint: Any, value: Any, tolerance: Tolerance) -> Any:

@@ -115,6 +115,7 @@ impl Task {
             if task.is_resident()
                 || !options.after.is_empty()
                 || task.spec.ends_batch()
+                || options.batch > 0
                 || task.dead_letter().is_some()
             {
                 return Err(Error::conflict(

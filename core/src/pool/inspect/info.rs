@@ -12,6 +12,7 @@ use ponos_pool_model::pool::records::{self, Head, State};
 use ponos_pool_model::pool::task::Options;
 
 use crate::pool::Pool;
+use crate::pool::produce::batch::member_id;
 use crate::pool::shared::Shared;
 use crate::pool::shared::failures::{error_keys, reason};
 use crate::pool::shared::states::TaskState;
@@ -78,7 +79,11 @@ impl Shared {
         let (mut blocked, mut seen) = (vec![task.id.clone()], BTreeSet::new());
         while let Some(id) = blocked.pop().filter(|_| seen.len() < SEARCHED) {
             let body = self.get(&[keys::body(&*id)]).await?.pop().flatten().unwrap_or_default();
-            let mut after = Options::of_body(&body).unwrap_or_default().0.after;
+            let Options { mut after, batch, .. } = Options::of_body(&body).unwrap_or_default().0;
+            // Another last task of a batch starts in spite of a dead letter.
+            if id == task.id && !task.spec.ends_batch() {
+                after.extend((0..batch).filter_map(|number| member_id(&id, number)));
+            }
             after.retain(|id| seen.insert(id.clone()));
             for before in self.tasks(&after).await? {
                 match before.head.state {

@@ -27,6 +27,9 @@ pub struct BatchOptions {
     /// The options of that task, if not the priority and the version of the batch. It has the tenant and the headers of the batch
     /// in any case, and no id, unique name or predecessors of its own.
     pub then_options: Option<TaskOptions>,
+    /// Whether that task starts only when all others are done. It waits while one is a dead letter, and is cancelled with one that is
+    /// cancelled or dropped. Default: it starts however they have ended.
+    pub then_needs_success: bool,
 }
 
 impl BatchOptions {
@@ -50,6 +53,13 @@ impl BatchOptions {
     #[must_use]
     pub fn then_options(mut self, options: TaskOptions) -> Self {
         self.then_options = Some(options);
+        self
+    }
+
+    /// Lets the task after the batch start [only when all others are done](Self::then_needs_success).
+    #[must_use]
+    pub const fn need_success(mut self) -> Self {
+        self.then_needs_success = true;
         self
     }
 }
@@ -133,13 +143,13 @@ impl Pool {
                 .parts()
                 .zip(last.as_ref())
                 .map_or(Ok(&new), |(parted, last)| parted.anchor_of_batch(&new, last))?;
-            self.part_for(anchor).await?.add_batch(&new, last).await
+            self.part_for(anchor).await?.add_batch(&new, last, options.then_needs_success).await
         };
         added.await.map_err(|error| error.at("pool.enqueue_many", self.name()))
     }
 
     #[boxed]
-    async fn add_batch(&self, new: &NewTasks, last: Option<NewTasks>) -> Result<Batch> {
+    async fn add_batch(&self, new: &NewTasks, last: Option<NewTasks>, needs_success: bool) -> Result<Batch> {
         let name = new.options.id.as_deref().map_or_else(|| self.shared.new_name(), Into::into);
         let id = |suffix: &dyn std::fmt::Display| task::id(&new.options.tenant, &format!("{name}-{suffix}"));
         let mut ids: Vec<TaskId> = (0..new.payloads.len()).map(|number| id(&number)).collect();
@@ -152,7 +162,9 @@ impl Pool {
         if let Some(last) = last {
             let times = self.command(&last, &[], false);
             let body = Options { batch: ids.len() as u32, ..last.options.stored() };
-            let spec = Spec { batch: InBatch::Last, ..self.template(&last, false).spec };
+            // A member follows the others as any task follows those that it comes after.
+            let batch = if needs_success { InBatch::Member } else { InBatch::Last };
+            let spec = Spec { batch, ..self.template(&last, false).spec };
             add = Add {
                 last: id(&task::LAST_OF_BATCH),
                 last_spec: spec.encode(),

@@ -101,13 +101,22 @@ impl Pool {
     ) -> Result<Task> {
         let added = async {
             let _pass = self.shared.enter()?;
-            let new = self.prepare(kind, vec![payload.into()], options)?;
+            let new = self.prepare_enqueue(kind, payload.into(), options)?;
             self.part_for(&new).await?.add_one(new, false, Claim::default()).await
         };
         added
             .instrument(span("pool.enqueue", self.name()))
             .await
             .map_err(|error| error.at("pool.enqueue", self.name()))
+    }
+
+    /// Makes the checks of [`Pool::enqueue_with`] that need no round trip. Returns the id that the task gets, if it has an own one.
+    #[doc(hidden)]
+    pub fn check_enqueue(&self, kind: &str, payload: Bytes, options: TaskOptions) -> Result<String> {
+        let new = self
+            .prepare_enqueue(kind, payload, options)
+            .map_err(|error| error.at("pool.enqueue", self.name()))?;
+        Ok(new.options.id.map(|name| task::id(&new.options.tenant, &name).into()).unwrap_or_default())
     }
 
     /// The pool with middleware: `hook` sees every task, resident and schedule that is added through it, or by the handlers of its
@@ -132,13 +141,30 @@ impl Pool {
         self
     }
 
+    /// As [`Pool::prepare_enqueue`], for the ways of adding a task that cannot delete its predecessor.
+    pub(crate) fn prepare(&self, kind: &str, payloads: Vec<Bytes>, options: TaskOptions) -> Result<NewTasks> {
+        let new = self.checked(kind, payloads, options)?;
+        if new.options.reuses_id {
+            return Err(Error::invalid("only enqueue takes reuse_id: leave it out, or give a unique name"));
+        }
+        Ok(new)
+    }
+
     /// Runs the middleware, and checks what it leaves.
-    pub(crate) fn prepare(
+    pub(crate) fn prepare_enqueue(
         &self,
         kind: &str,
-        payloads: Vec<Bytes>,
-        mut options: TaskOptions,
+        payload: Bytes,
+        options: TaskOptions,
     ) -> Result<NewTasks> {
+        let new = self.checked(kind, vec![payload], options)?;
+        if new.options.reuses_id && new.options.id.is_none() {
+            return Err(Error::invalid("reuse_id needs a task_id"));
+        }
+        Ok(new)
+    }
+
+    fn checked(&self, kind: &str, payloads: Vec<Bytes>, mut options: TaskOptions) -> Result<NewTasks> {
         check_name("kind", kind)?;
         if options.tenant.is_empty() {
             options.tenant = self.tenant.to_string();
@@ -213,11 +239,47 @@ impl Pool {
     /// Adds one task or resident. With a `parent`, only while that run counts.
     pub(crate) async fn add_one(&self, new: NewTasks, is_resident: bool, parent: Claim) -> Result<Task> {
         let (id, add) = self.add_of_one(&new, is_resident);
-        let added = self.add(&new, Add { parent, ..add }).await;
+        let added = self.add_or_replace(&new, &id, Add { parent, ..add }).await;
         Ok(match added.map_err(|error| explain_refusal(&new, is_resident, error))? {
             Some(other) => self.handle(other),
             None => Task { is_new: true, ..self.handle(id) },
         })
+    }
+
+    /// As [`Pool::add`] for one task. With `reuse_id`, that takes the place of an ended one.
+    pub(crate) async fn add_or_replace(
+        &self,
+        new: &NewTasks,
+        id: &TaskId,
+        add: Add,
+    ) -> Result<Option<TaskId>> {
+        if new.options.reuses_id { self.replace_ended(new, id, add).await } else { self.add(new, add).await }
+    }
+
+    #[boxed]
+    async fn replace_ended(&self, new: &NewTasks, id: &TaskId, add: Add) -> Result<Option<TaskId>> {
+        loop {
+            let added = self.add(new, add.clone()).await;
+            // The id of a task of another kind is a conflict.
+            if !added
+                .as_ref()
+                .map_or_else(|error| error.kind() == ErrorKind::Conflict, |other| other.as_ref() == Some(id))
+            {
+                return added;
+            }
+            let state = match self.shared.task(id).await? {
+                Some(task) if task.head.state.has_ended() => task.head.state,
+                None if added.is_ok() => continue,
+                _ => return added,
+            };
+            match self.handle(id.clone()).delete_in(state).await {
+                Err(error) if !matches!(error.kind(), ErrorKind::NotFound | ErrorKind::Conflict) => {
+                    return Err(error);
+                }
+                // Another caller may have been quicker. The next try meets its task.
+                _ => {}
+            }
+        }
     }
 
     /// Adds tasks. If they were there, or another task has got the payload, it returns the id of that task.

@@ -200,7 +200,11 @@ impl Shared {
 
     /// Refuses a payload, a result or another value that is too large.
     pub(super) fn check_size(&self, what: &str, value: &[u8]) -> Result<()> {
-        let (bytes, most) = (value.len(), self.max_value);
+        self.check_length(what, value.len())
+    }
+
+    pub(super) fn check_length(&self, what: &str, bytes: usize) -> Result<()> {
+        let most = self.max_value;
         if bytes > most {
             let message = format!(
                 "{what} has {bytes} bytes and the limit is {most}: store it elsewhere, or raise max_value"

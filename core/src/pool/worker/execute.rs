@@ -180,7 +180,12 @@ impl Runner {
         if resets_failures {
             task.to_mut().head.failures = 0;
         }
-        (task.end(&run.options, outcome, now, chance), verdict)
+        let mut options = Cow::Borrowed(&run.options);
+        if let Some(pause) = run.control.borrow().retry_pause {
+            options.to_mut().retries = Some(u32::MAX);
+            options.to_mut().backoff = Some((pause, pause));
+        }
+        (task.end(&options, outcome, now, chance), verdict)
     }
 
     /// Queues an end for the next sync: that of a task, or of its shadow.
@@ -265,11 +270,7 @@ impl Runner {
         let (id, kind, attempt) =
             (run.task.id.as_str(), run.task.spec.kind.as_str(), run.task.head.failures + 1);
         match ended {
-            Ok(Done::Result(result)) => match self.pool.shared.check_size("the result", &result) {
-                Ok(()) => Outcome::Done(result),
-                // A retry would do the same work for the same result.
-                Err(error) => Outcome::GiveUp(error.message().to_owned()),
-            },
+            Ok(Done::Result(result)) => self.outcome_of_result(run, result),
             Ok(Done::Again(_)) if run.task.is_resident() => {
                 Outcome::GiveUp("a resident cannot begin again: let it keep its state".to_owned())
             }
@@ -320,7 +321,7 @@ fn time_out(run: &Run) -> Outcome {
     let limit = Duration::from_millis(run.options.time_limit.unwrap_or_default());
     let Task { id, spec, .. } = &run.task;
     tracing::warn!(?id, kind = ?spec.kind, ?limit, "the handler is stopped at its time limit");
-    Outcome::Failed(format!("the handler ran for longer than its time limit of {limit:?}"))
+    Outcome::Failed(run.time_limit_error())
 }
 
 impl Run {

@@ -32,10 +32,7 @@ impl std::fmt::Debug for Job {
 impl Job {
     pub(crate) fn new(runner: Arc<Runner>, run: Arc<Run>) -> Self {
         let (tasks, failed) = (u64::from(run.options.batch), u64::from(run.task.head.failed));
-        let batch = run
-            .task
-            .spec
-            .ends_batch()
+        let batch = (run.task.spec.ends_batch() || tasks > 0)
             .then(|| BatchCounts { succeeded: tasks.saturating_sub(failed), failed });
         Self {
             batch,

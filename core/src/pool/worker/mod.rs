@@ -6,6 +6,7 @@
 mod decline;
 pub(super) mod done;
 pub(super) mod execute;
+mod forecast;
 mod handlers;
 pub(super) mod hooks;
 pub(super) mod job;
@@ -17,6 +18,7 @@ pub(super) mod run;
 pub(super) mod runner;
 pub(super) mod scheduler;
 mod session;
+pub(crate) mod step_observer;
 pub(super) mod upkeep;
 mod writes;
 

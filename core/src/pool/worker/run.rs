@@ -13,6 +13,7 @@ use tokio::sync::watch;
 
 use super::done::Done;
 use super::hooks::{Change, DurableHooks, ResidentHooks};
+use super::step_observer::StepObserver;
 
 /// A run of a task on this worker.
 pub(crate) struct Run {
@@ -51,6 +52,9 @@ pub(crate) struct Control {
     pub(crate) meaning: Option<Done>,
     /// Whether its handler has postponed the task. A worker does that too, for example in a deploy.
     pub(crate) is_postponed: bool,
+    /// After how many milliseconds its handler wants a failure retried, whatever the options say.
+    pub(crate) retry_pause: Option<u64>,
+    pub(crate) step_observer: Option<StepObserver>,
     /// Why this worker cannot run the task, if its handler has said so.
     pub(crate) declined: Option<String>,
     /// How many of its writes are under way.

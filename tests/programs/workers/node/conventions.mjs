@@ -9,7 +9,7 @@ import * as otel from "@ponos/ponos/otel";
 import { exporter, provider } from "./exporter.mjs";
 
 const GIVEN = { traceparent: "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01" };
-const SPANS = 25;
+const SPANS = 31;
 const KINDS = ["internal", "server", "client", "producer", "consumer"];
 
 const client = await open("memory://");
@@ -18,6 +18,11 @@ const nothing = () => {};
 async function work(job, { signal }) {
   if (job.payload === "fail") throw new RangeError("no answer");
   if (job.payload === "sleep") await job.sleep("nap", 3_600_000);
+  if (job.payload === "steps") {
+    await job.once("reserve", () => 1);
+    await job.once("charge", () => Promise.reject(new Error("declined"))).catch(nothing);
+  }
+  if (job.payload === "give up") job.giveUp("no stock");
   if (job.payload === "hang" && !signal.aborted) await once(signal, "abort");
   signal.throwIfAborted();
 }
@@ -34,6 +39,8 @@ await (await pool("many")).enqueueMany("work", ["", ""], { headers: new Map(Obje
 await (await pool("then")).enqueueBatchWith("work", ["", ""], "work", "", { thenPriority: 1 });
 await (await pool("sleeps")).enqueue("work", "sleep");
 await (await pool("late")).enqueue("work", "hang", { retries: 0, timeLimitMs: 50 });
+await (await pool("steps")).enqueue("work", "steps");
+await (await pool("dead")).enqueue("work", "give up");
 await (await pool("refused")).enqueue("", "").catch(nothing);
 
 const served = await client.stream("served", { codec: text });

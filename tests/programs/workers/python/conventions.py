@@ -12,7 +12,7 @@ from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanE
 from ponos import otel
 
 GIVEN = {"traceparent": "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"}
-SPANS = 25
+SPANS = 31
 
 exporter = InMemorySpanExporter()
 provider = TracerProvider()
@@ -25,6 +25,12 @@ async def work(job: ponos.Job[str]) -> None:
         raise TimeoutError("no answer")
     if job.payload == "sleep":
         await job.sleep("nap", 3_600)
+    if job.payload == "steps":
+        await job.once("reserve", lambda: 1)
+        with suppress(ZeroDivisionError):
+            await job.once("charge", lambda: 1 // 0)
+    if job.payload == "give up":
+        job.give_up("no stock")
     if job.payload == "hang":
         await asyncio.Event().wait()
 
@@ -41,6 +47,8 @@ async def tasks(client: ponos.Client) -> None:
     await (await pool("then")).enqueue_batch_with("work", ["", ""], "work", "", then_priority=1)
     await (await pool("sleeps")).enqueue("work", "sleep")
     await (await pool("late")).enqueue("work", "hang", retries=0, time_limit=0.05)
+    await (await pool("steps")).enqueue("work", "steps")
+    await (await pool("dead")).enqueue("work", "give up")
     with suppress(ponos.InvalidError):
         await (await pool("refused")).enqueue("", "")
 

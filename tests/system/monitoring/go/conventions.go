@@ -20,7 +20,7 @@ import (
 
 const (
 	given = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
-	spans = 25
+	spans = 31
 )
 
 func nothing(context.Context) error { return nil }
@@ -33,6 +33,11 @@ func work(ctx context.Context, job *ponos.Job[string]) (string, error) {
 		// The error of the context stands in for that of the wait.
 		_ = job.Sleep(ctx, "nap", time.Hour)
 		<-ctx.Done()
+	case "steps":
+		_, _ = ponos.Once(ctx, job, "reserve", func(context.Context) (int, error) { return 1, nil })
+		_, _ = ponos.Once(ctx, job, "charge", func(context.Context) (int, error) { return 0, errors.New("declined") })
+	case "give up":
+		return "", job.GiveUp("no stock")
 	case "hang":
 		<-ctx.Done()
 	}
@@ -52,6 +57,8 @@ func tasks(ctx context.Context, client *ponos.Client) {
 	must(pool("then").EnqueueBatchWith(ctx, "work", []string{"", ""}, "work", "", ponos.ThenPriority(1)))
 	must(pool("sleeps").Enqueue(ctx, "work", "sleep"))
 	must(pool("late").Enqueue(ctx, "work", "hang", ponos.Retries(0), ponos.TimeLimit(50*time.Millisecond)))
+	must(pool("steps").Enqueue(ctx, "work", "steps"))
+	must(pool("dead").Enqueue(ctx, "work", "give up"))
 	_, _ = pool("refused").Enqueue(ctx, "", "")
 }
 

@@ -43,12 +43,15 @@ pub(crate) fn files(surface: &Surface, root: &Path) -> Result<Vec<Written>, Stri
         formatted(&text, &path, root).map(|text| (path, text))
     };
     let [asyncio, sync] = [false, true].map(|is_sync| Form { surface, root, is_sync });
+    let writes: Vec<_> =
+        surface.operations().filter(|(_, it)| it.writes).map(|(_, it)| it.id.clone()).collect();
     let mut files = vec![
         file("errors", errors::errors(surface)?)?,
         file("local", classes::local(asyncio)?)?,
         file("options", options::options(surface))?,
         file("records", records::records(surface)?)?,
         file("starts", starts::starts(surface))?,
+        file("write_operations", render!("python/write_operations.py", writes))?,
     ];
     let (read_ahead, _) = surface.layout.sizes.get("READ_AHEAD").ok_or("layout.rs has no READ_AHEAD")?;
     for (folder, io) in [("", asyncio), ("sync/", sync)] {

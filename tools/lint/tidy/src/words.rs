@@ -8,6 +8,9 @@ use crate::tree::{self, Source};
 const DRAWERS: &[&str] =
     &["util", "utils", "helper", "helpers", "common", "manager", "managers", "misc", "stuff"];
 
+/// Programs import this folder by the name that Celery has given it.
+const NAMED_BY_CELERY: &str = "bindings-python/python/ponos/celery/utils/";
+
 /// Written in pieces, or this file would offend itself.
 const PROMISES: &[&str] = &[concat!("TO", "DO"), concat!("FIX", "ME"), concat!("XX", "X")];
 
@@ -15,6 +18,7 @@ const PROMISES: &[&str] = &[concat!("TO", "DO"), concat!("FIX", "ME"), concat!("
 fn files_and_folders_are_named_after_what_they_have() {
     let offenders: Vec<String> = tree::files()
         .iter()
+        .filter(|source| !source.path.starts_with(NAMED_BY_CELERY))
         .filter(|source| source.path.split(['/', '_', '-', '.']).any(|part| DRAWERS.contains(&part)))
         .map(|source| source.path.clone())
         .collect();

@@ -32,7 +32,7 @@ impl Job {
         let pool = self.runner.supervisor.pool.for_tenant(self.tenant());
         self.note_activity();
         self.check_run()?;
-        let new = pool.prepare(kind, vec![payload.clone()], options)?;
+        let new = pool.prepare_enqueue(kind, payload.clone(), options)?;
         let TaskOptions { id, tenant, key, .. } = &new.options;
         let identity = Key::new().name(kind).name(tenant).name(key.as_deref().unwrap_or_default());
         let own_id = id.as_deref().filter(|id| !id.is_empty());
@@ -134,7 +134,7 @@ impl Job {
             {
                 add.append_to_specs(&(NO_ORIGIN, seed).encode());
             }
-            part.add(new, add).await
+            part.add_or_replace(new, &id, add).await
         };
         let existing =
             self.retry_outages(attempt).await.map_err(|error| explain_refusal(new, false, error))?;

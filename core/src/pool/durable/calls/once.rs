@@ -1,5 +1,6 @@
 //! Checkpoints whose value a function of the handler makes.
 
+use std::pin::pin;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -19,6 +20,7 @@ use crate::pool::durable::records::Work;
 use crate::pool::durable::state::RunningFunction;
 use crate::pool::options::check_name;
 use crate::pool::worker::job::Job;
+use crate::pool::worker::step_observer::{ObservedStep, observe};
 use crate::step::StepBuilder;
 
 /// A larger detail of an error is not stored. A later run then gets only its text.
@@ -141,6 +143,17 @@ impl Job {
         self.run_function(name, limited).await
     }
 
+    /// Has each later try of a step of this run observed.
+    #[cfg(feature = "opentelemetry")]
+    pub(crate) fn observe_steps(&self, observer: crate::pool::worker::step_observer::StepObserver) {
+        self.run.control.send_modify(|control| control.step_observer = Some(observer));
+    }
+
+    pub(super) fn observed_step(&self, name: &str) -> Option<Box<dyn ObservedStep>> {
+        let observer = self.run.control.borrow().step_observer;
+        observer.map(|begin| begin(name))
+    }
+
     async fn run_function<E: From<Error>>(
         &self,
         name: &str,
@@ -149,7 +162,15 @@ impl Job {
         let name = &*self.stored_name(name);
         if self.has_to_run(name, None).await? {
             let function = Function { job: self, name };
-            let end = match step.await.map_err(|error| (!self.is_workflow()).then_some(error)) {
+            let error_of = |end: &Result<FunctionEnd, E>| match end {
+                Ok(FunctionEnd::Returned(_)) => None,
+                Ok(_) => Some("its time is over".to_owned()),
+                Err(_) => Some(String::new()),
+            };
+            let end = match observe(self.observed_step(name), pin!(step), error_of)
+                .await
+                .map_err(|error| (!self.is_workflow()).then_some(error))
+            {
                 Ok(end) => end,
                 Err(None) => FunctionEnd::Failed {
                     error: TEXTLESS_ERROR.to_owned(),

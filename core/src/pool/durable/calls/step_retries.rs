@@ -1,6 +1,7 @@
 //! Functions of `once` that are retried by themselves, without their task.
 
 use std::fmt::Display;
+use std::pin::pin;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -16,6 +17,7 @@ use super::once::{Function, FunctionEnd, NextAction};
 use crate::pool::durable::ordering::OpenCall;
 use crate::pool::durable::records::shortened;
 use crate::pool::worker::job::Job;
+use crate::pool::worker::step_observer::observe;
 
 impl Job {
     /// A step of a [workflow](crate::pool::KindOptions::workflow()): [`Job::once_retried`] with the retries of the task.
@@ -63,7 +65,8 @@ impl Job {
         self.set_backoff(name, backoff);
         while self.has_to_run(name, Some(retries)).await? {
             let function = Function { job: self, name };
-            let end = step().await.map_or_else(
+            let error_of = |end: &Result<Bytes, E>| end.as_ref().err().map(E::to_string);
+            let end = observe(self.observed_step(name), pin!(step()), error_of).await.map_or_else(
                 |error| FunctionEnd::Failed {
                     error: error.to_string(),
                     detail: Bytes::new(),

@@ -12,7 +12,8 @@ use ponos_tests::driver::compile_kotlin;
 use ponos_tests::report::Report;
 
 /// Their blocks are files of larger projects or need a database, so tests of their own run them.
-const PROJECTS: [&str; 9] = [
+const PROJECTS: [&str; 10] = [
+    "docs/celery-gradual.md",
     "docs/celery.md",
     "docs/django.md",
     "docs/error-tracking.md",

@@ -52,7 +52,8 @@ fn batch_of(task: &Task) -> Option<&str> {
 
 /// An own id is a home too, because a repeated call has to meet its task. The last task of a batch goes by the others.
 fn home<'a>(directory: &Directory, task: &'a Task) -> Option<Home<'a>> {
-    let has_own_id = task.has_own_id() && !task.spec.ends_batch();
+    let is_last = task.spec.batch != InBatch::No && task.id.ends_with(LAST_OF_BATCH);
+    let has_own_id = task.has_own_id() && !is_last;
     let own_id = has_own_id.then(|| split_id(batch_of(task).unwrap_or(&task.id)).1);
     directory.home_of(&task.spec).or_else(|| directory.home(&task.spec.tenant, own_id))
 }
