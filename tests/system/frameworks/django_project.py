@@ -25,6 +25,7 @@ TASKS["default"]["OPTIONS"]["tasks"] |= {
     "shop.tasks.third_time_lucky": {"retries": 2, "retry_after": 0.01},
     "shop.tasks.doomed": {"retries": 20, "retry_after": 0.01, "retry_after_max": 0.01, "on_dead": "shop.tasks.mourn"},
     "shop.tasks.returns_a_set": {"retries": 2},
+    "shop.tasks.too_slow": {"time_limit": 0.01},
 }
 TASKS["threads"] = backend("threads")
 TASKS["processes"] = backend("processes", tasks={"shop.tasks.endless": {"time_limit": 0.2}})

@@ -73,6 +73,21 @@ def endless():
 
 
 @task
+def too_large():
+    return "x" * 2**21
+
+
+@task
+def slow():
+    time.sleep(0.5)
+
+
+@task
+def too_slow():
+    time.sleep(1)
+
+
+@task
 def now():
     return time.time_ns()
 

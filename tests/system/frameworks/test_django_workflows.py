@@ -92,6 +92,17 @@ from shop.tasks import review, welcome
 welcome.get_backend().app.url = "memory://"
 review.enqueue(1)
 """
+WITHOUT_DATABASE = """
+from django.core.exceptions import ImproperlyConfigured
+from django.test import SimpleTestCase
+
+class Simple(SimpleTestCase):
+    def test_it(self):
+        with self.assertLogs("ponos") as log:
+            welcome.enqueue(1)
+        self.assertIn("a test uses the real database", log.output[0])
+        self.assertRaises(ImproperlyConfigured, run_tasks)
+"""
 ORM_SESSIONS = "FROM pg_stat_activity WHERE application_name = 'orm'"
 
 
@@ -111,7 +122,7 @@ def database(tmp_path, monkeypatch):
 
 
 def test_the_test_of_the_guide_leaves_the_real_database_alone(database):
-    manage("test", "shop.tests.ReviewTest.test_approval", "--noinput")
+    manage("test", "shop.tests", "--noinput")
     assert database.sql("SELECT count(*) FROM pg_namespace WHERE nspname = 'ponos'") == "0"
 
 
@@ -157,3 +168,8 @@ def test_functions_of_the_app_keep_no_idle_or_broken_connection(database, tmp_pa
         assert pool.enqueue("on_loop", 0).result(timeout=HANG_SECONDS) == 0
         assert database.sql(f"SELECT pg_terminate_backend(pid, 60000) {ORM_SESSIONS}") == "t"
         assert pool.enqueue("on_loop", 0, retries=1, retry_after=0.01).result(timeout=HANG_SECONDS) == 0
+
+
+def test_a_test_without_a_test_database_is_warned_and_runs_no_real_task(database):
+    append("shop/tests.py", WITHOUT_DATABASE)
+    manage("test", "shop.tests.Simple", "--noinput")

@@ -6,7 +6,7 @@
 `python manage.py ponos_worker` runs the tasks.
 """
 
-from .backend import PonosBackend
+from .backend import PonosBackend, get_app
 from .options import BackendOptions, RetryOptions
 
-__all__ = ["BackendOptions", "PonosBackend", "RetryOptions"]
+__all__ = ["BackendOptions", "PonosBackend", "RetryOptions", "get_app"]

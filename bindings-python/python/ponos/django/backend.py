@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import nullcontext, suppress
 from functools import partial
 from typing import Any, ParamSpec, TypeVar
 from uuid import uuid4
@@ -10,12 +11,23 @@ from uuid import uuid4
 import msgspec
 from django.apps import apps
 from django.core import checks
+from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 from django.utils import timezone
 
-from .. import App, InvalidError, NotFoundError, TaskOptions, sync
+from .. import App, ConflictError, InvalidError, NotFoundError, TaskOptions, sync, write_hook
 from .database import atomic_connections, is_in_transaction, url_of
-from .framework import BaseTaskBackend, Task, TaskResult, TaskResultDoesNotExist, TaskResultStatus, signals
+from .declared import note_task
+from .defaults import RoutedKind
+from .framework import (
+    BaseTaskBackend,
+    Task,
+    TaskResult,
+    TaskResultDoesNotExist,
+    TaskResultStatus,
+    signals,
+    task_backends,
+)
 from .options import BackendOptions, read_options
 from .project_app import ProjectApp
 from .results import read_result, update
@@ -66,8 +78,8 @@ class PonosBackend(BaseTaskBackend):
         """Adds a task. Within `atomic()` it is added at the commit, unless `enqueue_on_commit` is off. With the
         option `database`, it is a part of that database's transaction.
 
-        Errors: `TypeError` or `ValueError` if an argument is not JSON. The errors of `Pool.enqueue`, such as
-        `UnavailableError`; within `atomic()` they are raised at the end of the block, after the commit. A task that is
+        Errors: `TypeError` or `ValueError` if an argument is not JSON, and the errors of `Pool.enqueue`. Within `atomic()`,
+        those of the sending, such as `UnavailableError`, are raised at the end of the block, after the commit. A task that is
         a part of the transaction raises them at once, and also Django's `DatabaseError`.
         Cost: one round trip.
         """
@@ -92,22 +104,32 @@ class PonosBackend(BaseTaskBackend):
         options = TaskOptions(
             task_id=name, priority=int(task.priority) + PRIORITY_OFFSET, not_before=run_after
         )
-        kind = kind_of(task.queue_name, task.module_path)
-        store = partial(self._store, result, kind, call, options)
+        kind = RoutedKind(kind_of(task.queue_name, task.module_path))
         database = self.settings.database
-        if not self.settings.enqueue_on_commit:
-            store()
-        elif database is not None and is_in_transaction(database):
+        if self.settings.enqueue_on_commit and database is not None and is_in_transaction(database):
             self._store_in(database, result, kind, call, options)
+        elif self.settings.enqueue_on_commit and atomic_connections():
+            self._store_after_commits(result, kind, call, options)
         else:
-            _after_commits(store)
+            self._store(result, partial(self._pool().enqueue, kind, call.to_json(), **options))
         return result
 
-    def _store(self, result: TaskResult[..., Any], kind: str, call: Call, options: TaskOptions) -> None:
-        stored = self._pool().enqueue(kind, call.to_json(), **options)
-        # The id differs if middleware has set a tenant.
-        update(result, id=stored.id)
+    def _store(self, result: TaskResult[..., Any], send: Callable[[], sync.Task[Any]]) -> None:
+        # A task that could not wait for a commit is reported, unless the settings ask for that.
+        with nullcontext() if self.settings.enqueue_on_commit else write_hook.muted():
+            # The id differs if middleware has set a tenant.
+            update(result, id=send().id)
         self._announce(result)
+
+    def _store_after_commits(
+        self, result: TaskResult[..., Any], kind: str, call: Call, options: TaskOptions
+    ) -> None:
+        """Only the sending waits. Middleware has to see the context of the call, and an error has to undo the transaction."""
+        pool: Any = self._pool()
+        if (prepared := pool._prepare(kind, call.to_json(), options)) is not None:
+            task_id, send = prepared
+            update(result, id=task_id or result.id)
+            _after_commits(partial(self._store, result, send))
 
     def _store_in(
         self, database: str, result: TaskResult[..., Any], kind: str, call: Call, options: TaskOptions
@@ -137,12 +159,38 @@ class PonosBackend(BaseTaskBackend):
         except (InvalidError, NotFoundError, msgspec.ValidationError) as error:
             raise TaskResultDoesNotExist(result_id) from error
 
+    def cancel(self, result_id: str) -> None:
+        """Cancels a task, which is then `FAILED`. A running function is stopped only in a worker with `--processes`: else it may succeed.
+        It does nothing if the task has ended, or is not kept any more.
+
+        Errors: `InvalidError` for what is no id; `TimeoutError` and `UnavailableError` of Ponos.
+        Cost: one round trip.
+        """
+        with suppress(ConflictError, NotFoundError):
+            self._pool().task(str(result_id)).cancel()
+
+    def validate_task(self, task: Task[..., Any]) -> None:
+        """Checks a task. Django calls this when one is declared."""
+        super().validate_task(task)
+        note_task(task)
+
     def check(self, **kwargs: Any) -> list[checks.CheckMessage]:
         """Warns if `manage.py` lacks the worker's command. Django's system checks call this."""
         if apps.is_installed("ponos.django"):
             return []
         hint = "Add 'ponos.django' to INSTALLED_APPS."
         return [checks.Warning("The command ponos_worker is not installed.", hint=hint, id="ponos.W001")]
+
+
+def get_app(backend: str = "default") -> App[Any]:
+    """The `ponos.App` of a backend in `TASKS`. Unlike `default_task_backend.app`, type checkers know its type.
+
+    Errors: `ImproperlyConfigured` if that is no `PonosBackend`.
+    """
+    found = task_backends[backend]
+    if not isinstance(found, PonosBackend):
+        raise ImproperlyConfigured(f"TASKS[{backend!r}]['BACKEND'] is not 'ponos.django.PonosBackend'")
+    return found.app
 
 
 def _after_commits(action: Callable[[], None]) -> None:
@@ -155,8 +203,5 @@ def _after_commits(action: Callable[[], None]) -> None:
         if not aliases:
             action()
 
-    # Without a transaction, `on_commit` would connect to the database for nothing.
-    if not waiting:
-        action()
     for connection in waiting:
         connection.on_commit(partial(committed, connection.alias))

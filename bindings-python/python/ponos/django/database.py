@@ -2,13 +2,20 @@
 
 from __future__ import annotations
 
+import asyncio
+import threading
 from collections.abc import Callable, Mapping
+from typing import Any
 from urllib.parse import quote, urlencode
+from weakref import WeakValueDictionary
 
+from asgiref.sync import AsyncToSync
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 from django.db.backends.base.base import NO_DB_ALIAS, BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
+
+from ..app.awaiting import on_event_loop
 
 #: The keywords of libpq that choose a database.
 _PLACE = {"host", "hostaddr", "port", "dbname", "service"}
@@ -18,6 +25,8 @@ _NOT_LIBPQ = {"assume_role", "isolation_level", "pool", "server_side_binding"}
 _NOT_LIBPQ |= {"connection_factory", "context", "cursor_factory", "prepare_threshold", "row_factory"}
 
 _KEYWORDS = {"NAME": "dbname", "HOST": "host", "PORT": "port", "USER": "user", "PASSWORD": "password"}
+
+_connections: WeakValueDictionary[int, BaseDatabaseWrapper] = WeakValueDictionary()
 
 
 def check_database(place: str, alias: str, parameters: Mapping[str, str]) -> None:
@@ -64,7 +73,33 @@ def atomic_connections() -> list[BaseDatabaseWrapper]:
     return [each for each in connections.all(initialized_only=True) if each.in_atomic_block]
 
 
+def watch_connections() -> None:
+    """Keeps track of the connections of all threads, for `is_within_own_atomic`."""
+    for each in connections.all(initialized_only=True):
+        _note_connection(each)
+    connection_created.connect(_note_connection)
+
+
+def _note_connection(connection: BaseDatabaseWrapper, **_: object) -> None:
+    _connections[id(connection)] = connection
+
+
 def is_within_own_atomic() -> bool:
-    """Whether this thread is within an `atomic()` of the program. Those that `TestCase` puts around a test do not count."""
-    blocks = [block for each in atomic_connections() for block in each.atomic_blocks]
-    return any(not getattr(block, "_from_testcase", False) for block in blocks)
+    """Whether the caller is within an `atomic()` of the program, or a manual transaction. Those of `TestCase` do not count."""
+    candidates = _connections_around_loop() if on_event_loop() else connections.all(initialized_only=True)
+    is_manual = any(
+        each.connection is not None and not (each.autocommit or each.in_atomic_block) for each in candidates
+    )
+    return is_manual or any(
+        not getattr(block, "_from_testcase", False) for each in candidates for block in each.atomic_blocks
+    )
+
+
+def _connections_around_loop() -> list[BaseDatabaseWrapper]:
+    """Django hides them from a coroutine. They are those of the thread that has called `asyncio.run` or `async_to_sync`."""
+    threads = {threading.get_ident()}
+    executor: Any = AsyncToSync.loop_thread_executors.get(asyncio.get_running_loop())
+    if executor is not None:
+        threads.add(executor._work_thread.ident)
+    alive: list[Any] = [reference() for reference in _connections.valuerefs()]
+    return [each for each in alive if each is not None and each._thread_ident in threads]

@@ -8,8 +8,10 @@ from types import ModuleType
 from typing import Any
 
 from django import conf  # stubtest would load the settings if they were a global name
+from django.apps import apps
 from django.utils.module_loading import autodiscover_modules
 
+from ..values.hints import cached
 from .framework import Task
 
 _known: dict[str, Task[..., Any]] = {}
@@ -34,6 +36,23 @@ def _remember(task: Task[..., Any], module: ModuleType) -> None:
     is_declaration = module.__name__ == task.func.__module__ and getattr(module, task.name, None) is task
     if is_declaration or task.module_path not in _known:
         _known[task.module_path] = task
+
+
+def note_task(task: Task[..., Any]) -> None:
+    """Notes a task when it is made. So the worker also finds one that is no global variable, such as one inside a wrapper."""
+    _known.setdefault(task.module_path, task)
+
+
+def known_task(path: str) -> Task[..., Any] | None:
+    """As `find_task`, for any kind of task. It searches the project only once."""
+    if path not in _known and "." in path and apps.ready:
+        _discover_once()
+    return _known.get(path)
+
+
+@cached
+def _discover_once() -> None:
+    discover_tasks()
 
 
 def find_task(path: str) -> Task[..., Any] | None:

@@ -60,6 +60,8 @@ class BackendOptions:
     """Parameters for the URL that is made of `database`, such as `{"schema": "jobs"}`. They cannot name another database."""
     retry_after_max: Annotated[float, _SECONDS] | None = None
     """The longest pause before a retry, in seconds. Default: 5 minutes."""
+    use_time_zone: bool | None = None
+    """Whether a schedule without a `zone` goes by `TIME_ZONE`. Default: it goes by UTC, with a warning if they differ."""
 
 
 def read_options(alias: str, params: Mapping[str, Any]) -> BackendOptions:

@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Iterator
-from contextlib import asynccontextmanager, contextmanager
-from typing import Any
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from typing import TYPE_CHECKING, Any
 
-from asgiref.sync import sync_to_async
-from django.db import close_old_connections, connections, reset_queries
-
-from .. import App, Client, Codec, Pool, json, sync
-from ..app.awaiting import on_event_loop
+from .. import App, Client, Pool, Worker, WorkOptions, json, sync
 from ..app.connection import Connection
+from ..django_connections import clean_up_connections
+from . import isolation, rollback
 from .database import close_before_maintenance, url_of
+from .defaults import Defaults, apply_declaration, declaration_of
+from .handlers import add_handlers
 from .options import BackendOptions
-from .rollback import add_warnings, warn_of_enqueue
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
 
 
 class ProjectApp(App[Any]):
@@ -29,30 +31,48 @@ class ProjectApp(App[Any]):
             keep_done_for=settings.keep_done_for,
             keep_dead_for=settings.keep_dead_for,
         )
+        self._alias = alias
         self._settings = settings
         self._url_of_settings: str | None = None
+        #: Whether it has the handlers of Django's tasks.
+        self._has_tasks = False
         self._update_url()
         if settings.enqueue_on_commit:
-            self.middleware._before_store = warn_of_enqueue
-        self.middleware.around_handler(_clean_up_connections)
+            rollback.watch_writes()
+        self.middleware.around_enqueue(apply_declaration)
+        self.middleware._declaration_of = declaration_of
+        self.middleware._last.append(Defaults(settings, self._defaults).apply)
+        self.middleware.around_handler(clean_up_connections)
         if settings.database is not None:
             close_before_maintenance(self.close_sync)
 
     async def open(self) -> Connection[Client, Pool[Any]]:
         """See `App.open`."""
         self._update_url()
+        isolation.empty_after_tests(self, self._settings.database)
         return await super().open()
 
     def open_sync(self) -> Connection[sync.Client, sync.Pool[Any]]:
         """See `App.open_sync`."""
         self._update_url()
+        isolation.empty_after_tests(self, self._settings.database)
         return super().open_sync()
 
-    def _pool_of(self, client: Any, codec: Codec[Any] | None) -> Any:
-        pool = super()._pool_of(client, codec)
-        if self._settings.enqueue_on_commit:
-            add_warnings(pool)
-        return pool
+    @asynccontextmanager
+    async def work(self, **options: Unpack[WorkOptions]) -> AsyncIterator[Worker[Any]]:
+        """See `App.work`. In a test with a store of its own, the worker also runs Django's tasks, in all queues."""
+        if isolation.is_in_test_run() and self._has_test_store() and not self._has_tasks:
+            self._add_tasks([])
+        async with super().work(**options) as worker:
+            yield worker
+
+    def _has_test_store(self) -> bool:
+        self._update_url()
+        return isolation.is_test_store(self, self._settings.database)
+
+    def _add_tasks(self, queues: list[str]) -> None:
+        add_handlers(self, self._alias, self._settings, queues)
+        self._has_tasks = bool(queues)  # a later test may declare more
 
     def _update_url(self) -> None:
         """The test runner changes the settings. With the old URL, the worker of a test would take real tasks."""
@@ -63,34 +83,3 @@ class ProjectApp(App[Any]):
         if url != self._url_of_settings:
             self.url = url
             self._url_of_settings = url
-
-
-def _clean_up_connections(job: object) -> object:
-    return _around_coroutine() if on_event_loop() else _around_thread()
-
-
-@contextmanager
-def _around_thread() -> Iterator[None]:
-    reset_queries()
-    close_old_connections()
-    try:
-        yield
-    finally:
-        # Also within CONN_MAX_AGE: this thread may never get another task, and no other thread can close them.
-        connections.close_all()
-
-
-@asynccontextmanager
-async def _around_coroutine() -> AsyncIterator[None]:
-    """All coroutines share the connections of one thread, so only broken ones are closed."""
-    try:
-        yield
-    except Exception:
-        await sync_to_async(_close_broken_connections)()
-        raise
-
-
-def _close_broken_connections() -> None:
-    for each in connections.all(initialized_only=True):
-        if each.connection is not None and not each.in_atomic_block and not each.is_usable():
-            each.close()

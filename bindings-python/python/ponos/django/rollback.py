@@ -1,77 +1,66 @@
-"""Warnings about calls within `atomic()` that a rollback does not undo.
+"""Warnings about writes within `atomic()` that a rollback does not undo.
 
 These calls cannot wait for the commit, because their caller may wait for a result, or catch their errors.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from functools import wraps
-from typing import Any
+import sys
+from collections.abc import Sequence
+from traceback import walk_stack
 
-from .. import sync
+from .. import write_hook
 from ..values.declared import warn_once
-from .database import is_within_own_atomic
+from .database import is_within_own_atomic, watch_connections
 
-Method = Callable[..., sync.Task[Any]]
+#: These only tell of a handler's work, or belong to a call that is reported itself.
+_HARMLESS = {"job.progress", "job.log", "job.report_ready", "job.end_once", "job.join_called"}
 
+_ON_COMMIT = "transaction.on_commit"
+_ADDS_TASKS = {"enqueue", "enqueue_many", "enqueue_batch", "enqueue_batch_with", "enqueue_and_notify"}
 
-def warn_of_enqueue(kind: str) -> None:
-    """Warns if a task of this kind is added within `atomic()`."""
-    _warn(f"a task {kind!r} was added", "enqueue_in(connection, ...) or transaction.on_commit")
+#: What some operations have done, and what does the same with the transaction.
+_WORDS = {
+    "task.signal": (
+        "a signal was sent",
+        f"ponos.sync.submit(connection, task.signal_statement(...)) or {_ON_COMMIT}",
+    ),
+    "task.notify": ("a message was sent to a task", _ON_COMMIT),
+    "task.cancel": ("a cancel was sent to a task", _ON_COMMIT),
+}
 
-
-def _warn(what: str, remedy: str) -> None:
-    if is_within_own_atomic():
-        warn_once(f"{what} within atomic(), and stays after a rollback: use {remedy}")
-
-
-class _WarningTask(sync.Task[Any]):
-    """A task that warns if its handler is told something within `atomic()`."""
-
-    __slots__ = ()
-
-    def signal(self, name: str, value: object) -> None:
-        """See `ponos.sync.Task.signal`."""
-        remedy = "ponos.sync.submit(connection, task.signal_statement(...)) or transaction.on_commit"
-        _warn("a signal was sent", remedy)
-        super().signal(name, value)
-
-    def notify(self, name: str, value: object) -> None:
-        """See `ponos.sync.Task.notify`."""
-        _warn("a message was sent to a task", "transaction.on_commit")
-        super().notify(name, value)
-
-    def cancel(self) -> None:
-        """See `ponos.sync.Task.cancel`."""
-        _warn("a cancel was sent to a task", "transaction.on_commit")
-        super().cancel()
+#: The packages between the program's call and the write.
+_LIBRARIES = {
+    "ponos",
+    "django",
+    "django_tasks",
+    "asyncio",
+    "asgiref",
+    "contextlib",
+    "concurrent",
+    "threading",
+}
 
 
-def _with_warning_task(method: Method) -> Method:
-    @wraps(method)
-    def call(*args: Any, **named: Any) -> sync.Task[Any]:
-        task = method(*args, **named)
-        task.__class__ = _WarningTask
-        return task
-
-    return call
+def watch_writes() -> None:
+    """Has each write of this process checked."""
+    if _warn not in write_hook.hooks:
+        watch_connections()
+        write_hook.hooks.append(_warn)
 
 
-class _WarningPool(sync.Pool[Any]):
-    """A pool that returns a `_WarningTask` in place of a task."""
-
-    __slots__ = ()
-
-    task = _with_warning_task(sync.Pool.task)
-    resident = _with_warning_task(sync.Pool.resident)
-    trigger = _with_warning_task(sync.Pool.trigger)
-    enqueue = _with_warning_task(sync.Pool.enqueue)
-    enqueue_and_notify = _with_warning_task(sync.Pool.enqueue_and_notify)
-    dispatch = _with_warning_task(sync.Pool.dispatch)
+def _warn(operation: str, arguments: Sequence[object]) -> None:
+    if operation in _HARMLESS or not is_within_own_atomic():
+        return
+    if operation.partition(".")[2] in _ADDS_TASKS:
+        what, remedy = f"a task {arguments[0]!r} was added", f"enqueue_in(connection, ...) or {_ON_COMMIT}"
+    else:
+        what, remedy = _WORDS.get(operation, (f"a change by {operation} was made", _ON_COMMIT))
+    warn_once(f"{_caller()}: {what} within atomic(), and stays after a rollback: use {remedy}")
 
 
-def add_warnings(pool: object) -> None:
-    """Makes the tasks of a `ponos.sync.Pool` warn. Other pools stay as they are: code on an event loop has no `atomic()`."""
-    if isinstance(pool, sync.Pool):
-        pool.__class__ = _WarningPool
+def _caller() -> str:
+    for frame, line in walk_stack(sys._getframe()):
+        if frame.f_globals.get("__name__", "").partition(".")[0] not in _LIBRARIES:
+            return f"{frame.f_code.co_filename}:{line}"
+    return "a task of the event loop"

@@ -9,6 +9,7 @@ from typing import Any
 
 import msgspec
 
+from ..values.declared import warn_once
 from .framework import TaskError, normalize_json
 
 DEFAULT_QUEUE = "default"
@@ -52,19 +53,13 @@ def split_kind(kind: str) -> tuple[str, str]:
 
 def as_json(value: Any) -> Any:
     """A copy as it comes back from the server. Raises `TypeError` or `ValueError` if JSON cannot carry the value."""
-    text = json.dumps(normalize_json(value), allow_nan=False, ensure_ascii=False)
-    return json.loads(text.encode())
-
-
-def class_path(error: BaseException) -> str:
-    """The dotted path of its class."""
-    return f"{type(error).__module__}.{type(error).__qualname__}"
-
-
-def named_by_path(error: BaseException) -> Exception:
-    """A copy whose class has the dotted path as its name. A pool stores only that name, and Django needs the path."""
-    copy: Exception = type(class_path(error), (Exception,), {"__module__": "builtins"})(str(error))
-    return copy.with_traceback(error.__traceback__)
+    normalized = normalize_json(value)
+    copy = json.loads(json.dumps(normalized, allow_nan=False, ensure_ascii=False).encode())
+    if copy != normalized:
+        warn_once(
+            "a dictionary of a task has keys that are no texts, and they arrive as texts: convert them yourself"
+        )
+    return copy
 
 
 def read_error(text: str) -> TaskError:

@@ -3,22 +3,19 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable
 from dataclasses import dataclass
 from importlib import import_module
-from typing import Any
+from typing import Any, cast
 
 import django
 import msgspec
 from django.core.exceptions import ImproperlyConfigured
 
-from .. import App, Enqueue, sync
+from .. import App
 from .backend import PonosBackend
-from .declared import discover_tasks, find_task
+from .declared import discover_tasks
 from .framework import task_backends
-from .options import options_of_task
-from .running import run_task
-from .stored import PRIORITY_OFFSET, kind_of, split_kind
+from .project_app import ProjectApp
 
 #: The environment variable that takes the `Plan` to child processes.
 PLAN = "PONOS_DJANGO_WORKER"
@@ -71,32 +68,9 @@ def _load(plan: Plan) -> App[Any]:
     backend = _backend(plan.backend)
     for module in plan.modules:
         import_module(module)
-    defaults: dict[str, Any] = {}
-    for path in discover_tasks():
-        options = options_of_task(backend.settings, path)
-        for queue in plan.queues:
-            kind = kind_of(queue, path)
-            backend.app.handlers[kind] = _handler(backend, options["retries"])
-            defaults[kind] = options.copy()
-            if options["on_dead"]:
-                defaults[kind]["on_dead"] = kind_of(queue, options["on_dead"])
-    backend.app.options["defaults"] = defaults
-    backend.app.middleware.around_enqueue(_add_priority)
+    cast(ProjectApp, backend.app)._add_tasks(plan.queues)
     globals()["app"] = backend.app
     return backend.app
-
-
-def _add_priority(call: Enqueue) -> None:
-    """Gives a schedule the priority of its task. The default of a pool would be Django's lowest."""
-    if call.method == "schedule" and (task := find_task(split_kind(call.kind)[1])):
-        call.options.setdefault("priority", int(task.priority) + PRIORITY_OFFSET)
-
-
-def _handler(backend: PonosBackend, retries: int) -> Callable[[sync.Job[Any]], Any]:
-    def handle(job: sync.Job[Any]) -> Any:
-        return run_task(backend, retries, job)
-
-    return handle
 
 
 def __getattr__(name: str) -> App[Any]:

@@ -1,6 +1,7 @@
 """`python manage.py ponos_worker`: the command `ponos worker`, for the tasks of a Django project."""
 
 import logging
+from contextlib import nullcontext
 from typing import Any
 
 from django import conf  # stubtest would load the settings if they were a global name
@@ -9,6 +10,7 @@ from django.core.management import BaseCommand, CommandError, CommandParser
 from django.db import connections
 
 from ponos.app.command import worker_command
+from ponos.django.reloading import reloading
 from ponos.django.worker import prepare
 
 #: Lower than that of `ponos worker`, because each running task may hold a connection to the database.
@@ -36,11 +38,18 @@ class Command(BaseCommand):
         parser.add_argument(
             "--queue", action="append", default=[], help="run this queue; may be repeated (all of QUEUES)"
         )
+        parser.add_argument(
+            "--reload", action="store_true", help="start again when code changes, for development"
+        )
         for name, (kind, text) in PASSED_ON.items():
             parser.add_argument(f"--{name}", type=kind, help=text)
 
     def handle(self, *args: Any, **options: Any) -> None:
         """Runs the worker."""
+        with reloading() if options["reload"] else nullcontext():
+            self._work(options)
+
+    def _work(self, options: dict[str, Any]) -> None:
         try:
             app = prepare(options["backend"], options["queue"])
         except ImproperlyConfigured as error:
