@@ -1,4 +1,4 @@
-"""The lines of docs/coming-from.md for users of Celery and Sidekiq: each runs."""
+"""The lines of docs/coming-from.md for users of Sidekiq: each runs."""
 
 import ast
 import asyncio
@@ -39,7 +39,7 @@ def lines(section):
     return [re.match(r" `([^`]+)`", re.split(r"(?<!`) ?\|(?= `)", row)[-1])[1] for row in rows]
 
 
-@pytest.mark.parametrize("section", ["Celery", "Sidekiq"])
+@pytest.mark.parametrize("section", ["Sidekiq"])
 def test_each_line_runs(section):
     known = {"ponos": ponos, "asyncio": asyncio, "name": section}
 

@@ -89,7 +89,9 @@ setup_actionlint() {
 setup_pytest() { python_packages .venv tools/setup/requirements/pytest.txt; }
 setup_mypy() { python_packages .venv tools/setup/requirements/mypy.txt; }
 setup_frameworks() { python_packages .venv tools/setup/requirements/frameworks.txt; }
+setup_celery() { python_folder .venv/celery tests/system/frameworks/celery_requirements.txt; }
 setup_typescript() { node_packages bindings-node; }
+setup_bullmq() { node_packages tests/system/bullmq; }
 setup_playwright() { node_packages tests/system/dashboard; }
 
 setup_linters() {

@@ -1,4 +1,4 @@
-"""The recipe of docs/celery.md, with a real worker of each system. `make test-full` runs this."""
+"""The recipe of docs/celery-gradual.md, with a real worker of each system. `make test-full` runs this."""
 
 import sys
 
@@ -8,7 +8,7 @@ from ponos_testing.pages import block
 from ponos_testing.processes import run, starter
 from ponos_testing.waiting import HANG_SECONDS, until
 
-PAGE = "docs/celery.md"
+PAGE = "docs/celery-gradual.md"
 # With one child, Celery forwards them in this order.
 BACKLOG = """
 from tasks import send

@@ -1,0 +1,5 @@
+"""The helpers of Celery that tasks import."""
+
+from ..task import uuid
+
+__all__ = ["uuid"]
