@@ -176,7 +176,7 @@ func TestAGoroutineEndsItsCompensationAfterItsHandlerHasReturned(t *testing.T) {
 	waiting := make(chan struct{}, 2)
 	wait := func(ctx context.Context, job *Job[int], name string) error {
 		waiting <- struct{}{}
-		_, _, err := job.Wait(ctx, name, Forever)
+		_, _, err := job.Wait(ctx, name, SignalOptions{})
 		return err
 	}
 	order := func(ctx context.Context, job *Job[int]) (int, error) {
