@@ -87,7 +87,7 @@ fn fetches_of_a_pool(seed: u64, cache_bytes: usize) -> usize {
         assert!(applier.cache.bytes() <= cache_bytes);
         sent = applier.seal(moment, 2, &[]);
         let (_, message) = sent.messages.iter().find(|(channel, _)| channel.0 == 1).unwrap();
-        assert_eq!(batch::decode_outcomes(message).0, [(header.id, Outcome::Applied(wanted))], "seed {seed}");
+        assert_eq!(batch::decode_outcomes(message), [(header.id, Outcome::Applied(wanted))], "seed {seed}");
     }
     fetches
 }
