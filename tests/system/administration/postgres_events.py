@@ -273,10 +273,10 @@ def a_session_crashes(site):
 @event()
 def a_session_freezes_in_a_commit(site):
     # The trigger keeps one commit open for long enough to be caught.
-    site.sql("""CREATE SEQUENCE naps; GRANT USAGE ON naps TO PUBLIC;
-        CREATE FUNCTION nap() RETURNS trigger LANGUAGE plpgsql
+    site.sql("""CREATE SEQUENCE public.naps; GRANT USAGE ON public.naps TO PUBLIC;
+        CREATE FUNCTION public.nap() RETURNS trigger LANGUAGE plpgsql
         AS $$ BEGIN IF nextval('public.naps') = 1 THEN PERFORM pg_sleep(2); END IF; RETURN NULL; END $$""")
-    trigger = "CREATE TRIGGER nap AFTER INSERT ON ponos.commits EXECUTE FUNCTION nap()"
+    trigger = "CREATE TRIGGER nap AFTER INSERT ON ponos.commits EXECUTE FUNCTION public.nap()"
     until_passes(lambda: site.sql(trigger))
     pid = int(
         until(lambda: site.sql("SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'"), "a commit")

@@ -117,3 +117,14 @@ def test_the_requests_of_one_pool_are_found_without_those_of_another(db, worker,
         assert db.rows(waiting, b"other\0wother", False) == [(first, last)]
         assert db.rows(waiting, b"other\0wother", True) == [(None, None)]
         assert db.rows(waiting, b"jobs\0wjobs", False) == [(None, None)]
+
+
+def test_the_role_of_a_worker_may_call_the_whole_insert(db, worker):
+    role, login = db.add_role("web")
+    db.rows("SELECT ponos.grant_to(%s, 'worker')", role)
+    call = "CALL ponos.submit_direct_requests(%s, %s, %s, '{}', '{}', true, '{o}', '{0}', '{d}')"
+    run, deadline = db.rows("SELECT ponos.run(), ponos.clock() + 600000")[0]
+    with db.connect(login) as connection:
+        until(lambda: db.value(call, run, deadline, 1, on=connection)[0] == 0, "an applier")
+        assert db.value("SELECT ponos.settle_insert(%s, 1)", deadline, on=connection)
+        db.rows("SELECT ponos.waiting_requests('o', 0, true)", on=connection)

@@ -72,6 +72,7 @@ BEGIN
 END $$;
 
 -- It notifies in a transaction of its own, which does not wait for the disk. An applier that has just committed polls by itself.
+-- It runs with the rights of its caller, which cannot call ponos.clock.
 CREATE PROCEDURE ponos.submit_direct_requests(
     bigint, bigint, bigint, bytea[], bytea[], boolean, bytea[], bytea[], bytea[], INOUT numbers bigint[] DEFAULT NULL)
 LANGUAGE plpgsql AS $$
@@ -80,7 +81,7 @@ DECLARE
 BEGIN
     numbers := ponos.add_direct_requests($1, $2, $3, $4, $5, $6, $7, $8, $9);
     COMMIT;
-    IF numbers[7] = 1 AND (ponos.clock() >= numbers[5] + COMMIT_INTERVAL_MS OR ponos.is_awaited(RESULTS_LOCK))
+    IF numbers[7] = 1 AND (date_part('epoch', clock_timestamp()) * 1000 >= numbers[5] + COMMIT_INTERVAL_MS OR ponos.is_awaited(RESULTS_LOCK))
         AND NOT ponos.is_locked(BUSY_LOCK)
     THEN
         ignored := ponos.announce('');
