@@ -31,7 +31,9 @@ DECLARE
     usual_timeout text := current_setting('lock_timeout');
 BEGIN
     PERFORM set_config('lock_timeout', '500', true);
-    CREATE OR REPLACE TRIGGER second_mark BEFORE INSERT ON ponos.commits FOR EACH ROW WHEN (NEW.number = -1)
+    CREATE OR REPLACE TRIGGER second_mark BEFORE INSERT ON ponos.commits FOR EACH ROW
+    -- The dump of a young schema has its commit 0 in front of the mark.
+    WHEN (NEW.number = -1 OR (NEW.number = 0 AND NEW.stored_time + 1 < date_part('epoch', statement_timestamp()) * 1000))
     EXECUTE FUNCTION ponos.refuse_load();
     CREATE OR REPLACE TRIGGER loaded_request BEFORE INSERT ON ponos.inbox FOR EACH ROW WHEN (NEW.xid <> pg_current_xact_id()::text::bigint)
     EXECUTE FUNCTION ponos.refuse_load();
