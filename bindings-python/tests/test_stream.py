@@ -147,8 +147,8 @@ def test_answers(run, url):
                 assert repr(again).startswith(f"Delivery(id='{a.id}', topic='t'")
                 with pytest.raises(ponos.FencedError, match=r'^sink\.ack "g": .* not this consumer'):
                     await b.ack()
-                with pytest.raises(ponos.InvalidError, match="the delay is NaN s"):
-                    await again.nack(float("nan"))
+                with pytest.raises(ponos.InvalidError, match="the delay is -1 s"):
+                    await again.nack(-1)
                 with pytest.raises(TypeError, match="the reason must be text, not 7"):
                     await again.term(7)
                 for wrong, shown in [(7, "7"), (None, "nothing"), ([], "a list")]:

@@ -12,7 +12,7 @@ use ponos::pool::{
 use ponos::{Error, Result, Statement};
 
 use super::{ScheduleInfo, Task, TaskInfo, Worker};
-use crate::args::{Defaults, Headers, Max, Needed, Payloads, Timestamp, Value};
+use crate::args::{Defaults, Delay, Headers, Max, Needed, Payloads, Timestamp, Value};
 use crate::hosted::HostedWorker;
 
 /// A worker pool. Programs add tasks to it, and workers, in the same or in other programs, run them.
@@ -63,7 +63,7 @@ pub struct TaskOptions {
     pub priority: Option<u8>,
     /// How long to wait before it may start. Default: no delay.
     #[cfg_attr(apigen, go_option = "Place")]
-    pub delay: Option<Duration>,
+    pub delay: Option<Delay>,
     /// The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
     pub not_before: Option<Timestamp>,
     /// After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`.
@@ -260,7 +260,7 @@ pub struct ThenOptions {
     /// The `key` of the last task. Default: none.
     pub then_key: Option<String>,
     /// The `delay` of the last task, from now on. Default: no delay.
-    pub then_delay: Option<Duration>,
+    pub then_delay: Option<Delay>,
     /// The `expires` of the last task, from now on. Default: no limit.
     pub then_expires: Option<Duration>,
     /// The last task is parked when its retries are used up.
@@ -853,7 +853,7 @@ impl TaskOptions {
         }
         options.version = self.version.unwrap_or_default();
         options.wait_for_room = self.wait_for_room.unwrap_or_default();
-        options.delay = self.delay.unwrap_or_default();
+        options.delay = self.delay.map(|delay| delay.0).unwrap_or_default();
         options.not_before = self.not_before.map(|time| time.0);
         if let Some(failures) = self.retries {
             options = options.retries(failures);

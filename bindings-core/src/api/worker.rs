@@ -9,7 +9,7 @@ use ponos::stream::CancelLevel;
 use ponos::{Error, ErrorKind, Result};
 
 use super::{Step, TaskOptions};
-use crate::args::{CallEnd, Headers, Max, Value};
+use crate::args::{CallEnd, Delay, Headers, Max, Value};
 use crate::hosted::{FetchedJobs, HostedJob, HostedWorker};
 use crate::language::{Language, spoken};
 use crate::stopped::{TASK, stopped};
@@ -321,8 +321,8 @@ impl Job {
 
     /// If this attempt fails, the task is retried after this delay, even if it has no retries left.
     #[doc(hidden)]
-    pub fn retry_after(&self, delay: Duration) -> Result<()> {
-        self.0.job()?.retry_after(delay);
+    pub fn retry_after(&self, delay: Delay) -> Result<()> {
+        self.0.job()?.retry_after(delay.0);
         Ok(())
     }
 
@@ -339,8 +339,8 @@ impl Job {
     }
 
     /// Runs the task again after this time, when the handler has returned. This does not count as a retry.
-    pub fn postpone(&self, pause: Duration) -> Result<()> {
-        self.0.means(Done::Back(pause));
+    pub fn postpone(&self, pause: Delay) -> Result<()> {
+        self.0.means(Done::Back(pause.0));
         Ok(())
     }
 

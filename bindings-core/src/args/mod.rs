@@ -13,6 +13,7 @@ use crate::language::{Language, spoken};
 use crate::plain::{Misuse, Object, Plain};
 
 pub use kinds::{Asker, CallEnd, Defaults, Headers, Max, Payloads, Start, Sum, Take, Tickets, Timestamp};
+pub use time::Delay;
 pub(crate) use time::object_ttl;
 pub(crate) use txn::condition;
 pub use txn::{Compare, Part};

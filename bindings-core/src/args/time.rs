@@ -19,9 +19,6 @@ const LIMITS: [&str; 8] =
 /// The times of durable waits. Programs compute them from a date, which has passed in a later run: then they are zero.
 const REMAINING: [&str; 2] = ["time", "time left"];
 
-/// The times after which something may begin. Programs compute them from a date too, and one that has passed means now.
-const DELAYS: [&str; 3] = ["delay", "then_delay", "pause"];
-
 /// What errors call options that are times, and the shortest that makes sense, in milliseconds.
 const NAMED: [(&str, &str, f64); 6] = [
     ("ttl", "the time to live", 1.0),
@@ -41,6 +38,25 @@ impl Argument for Duration {
 
     fn one_of(name: &str) -> String {
         name.to_owned()
+    }
+}
+
+/// The time after which a task may start. Programs compute it from a date, and one that has passed means now.
+#[derive(Clone, Copy, Debug)]
+pub struct Delay(pub Duration);
+
+impl Argument for Delay {
+    const WANTED: &'static str = Duration::WANTED;
+
+    fn read(name: &str, given: Plain) -> Result<Self> {
+        match given {
+            Plain::Int(..0) | Plain::Float(..0.0) | Plain::Span(..0.0) => Ok(Self(Duration::ZERO)),
+            given => Duration::read(name, given).map(Self),
+        }
+    }
+
+    fn one_of(name: &str) -> String {
+        Duration::one_of(name)
     }
 }
 
@@ -73,7 +89,7 @@ fn duration(language: Language, name: &str, given: Plain) -> Result<Duration> {
     let given = if let Plain::Span(ms) = given { ms / factor } else { f64::read(name, given)? };
     let ms = given * factor;
     let ms = match REMAINING.contains(&name) {
-        is_remaining if ms < 0.0 && (is_remaining || DELAYS.contains(&name)) => 0.0,
+        true if ms < 0.0 => 0.0,
         is_remaining if is_endless(language, ms) && (is_remaining || LIMITS.contains(&name)) => LONGEST,
         _ => ms,
     };

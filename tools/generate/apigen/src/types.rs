@@ -83,6 +83,8 @@ impl Type {
             _ => Err(unknown()),
         };
         match name.as_str() {
+            // It differs only in the values that it accepts.
+            "Delay" => Ok(Self::One("Duration".to_owned())),
             "Option" => inner().map(Self::Optional),
             "Needed" => inner().map(Self::Needed),
             "Vec" => inner().map(Self::Many),
