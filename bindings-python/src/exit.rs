@@ -34,3 +34,9 @@ pub(crate) fn shutdown(py: Python<'_>, seconds: f64) {
     HAS_SHUT_DOWN.store(true, Ordering::Relaxed);
     py.detach(|| runtime::shutdown(Duration::from_secs_f64(seconds)));
 }
+
+/// A number that changes in the child of a fork, also if that runs none of Python's hooks.
+#[pyfunction]
+pub(crate) fn process_generation() -> u64 {
+    runtime::process_generation()
+}

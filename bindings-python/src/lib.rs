@@ -27,7 +27,7 @@ mod _ponos {
 
     #[pymodule_export]
     use super::{
-        codec::Value, data::Event, data::Merged, data::StreamEvent, exit::shutdown, log::Logger,
-        plain::Delivery, plain::Handle, queue::Pending, queue::Queue, queue::is_due,
+        codec::Value, data::Event, data::Merged, data::StreamEvent, exit::process_generation, exit::shutdown,
+        log::Logger, plain::Delivery, plain::Handle, queue::Pending, queue::Queue, queue::is_due,
     };
 }

@@ -60,6 +60,13 @@ pub(crate) fn watch_forks() {
     }
 }
 
+/// A number that changes in the child of a fork. It costs no system call, as the id of the process does.
+#[must_use]
+pub fn process_generation() -> u64 {
+    watch_forks();
+    forks()
+}
+
 fn forks() -> u64 {
     FORKS.load(Ordering::Relaxed)
 }

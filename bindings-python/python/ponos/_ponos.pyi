@@ -27,6 +27,9 @@ class Value(Generic[_V]):
 def shutdown(seconds: float) -> None:
     """Ends the runtime, with calls in flight, within `seconds`."""
 
+def process_generation() -> int:
+    """A number that changes in the child of a fork, also if that runs none of Python's hooks."""
+
 @final
 class Logger:
     """Calls `write` with the records up to a level, on a thread that exists only while there are some."""
@@ -95,5 +98,6 @@ __all__ = [
     "StreamEvent",
     "Value",
     "is_due",
+    "process_generation",
     "shutdown",
 ]

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import asyncio
 import atexit
-import os
 import sys
 from collections.abc import Callable, Coroutine
 from typing import Any
 
 from . import log_text, system, write_hook
+from ._ponos import process_generation
 
 #: How long an event loop or a process that ends waits for its enqueues, in seconds.
 PATIENCE = 10.0
@@ -130,8 +130,8 @@ _watched: set[int] = set()
 def _watch_child_exit() -> None:
     """A forked child of `multiprocessing` ends without `atexit`, but runs the finalizers that it has registered itself."""
     util = sys.modules.get("multiprocessing.util")
-    if util is not None and os.getpid() not in _watched:
-        _watched.add(os.getpid())
+    if util is not None and process_generation() not in _watched:
+        _watched.add(process_generation())
         util.Finalize(None, _at_exit, exitpriority=0)
 
 

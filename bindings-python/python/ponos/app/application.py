@@ -273,12 +273,13 @@ class App(Generic[V]):
         Errors: those of `ponos.open` and `client.pool`; the next call tries again.
         """
         hosting.confine_running_loop()
-        opening = self._async.get(self._urls.get(self.url))
-        return opening.result() if opening.done() else await asyncio.wrap_future(opening)
+        url = self._urls.get(self.url)
+        return self._async.if_open(url) or await asyncio.wrap_future(self._async.get(url))
 
     def open_sync(self) -> Connection[sync.Client, sync.Pool[V]]:
         """As `open`, for code without an event loop."""
-        return self._sync.get(self._urls.get(self.url)).result()
+        url = self._urls.get(self.url)
+        return self._sync.if_open(url) or self._sync.get(url).result()
 
     async def close(self) -> None:
         """Closes what `open` and `open_sync` have opened. A later call opens it again."""

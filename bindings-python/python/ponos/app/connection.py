@@ -12,6 +12,8 @@ from pathlib import Path
 from typing import Generic, TypeVar
 from urllib.parse import quote, unquote
 
+from .._ponos import process_generation
+
 C = TypeVar("C")
 P = TypeVar("P")
 T = TypeVar("T")
@@ -58,6 +60,10 @@ class PinnedUrls:
         self._pinned = {}
 
 
+def _key_of(url: str) -> tuple[int, str]:
+    return (process_generation(), url)
+
+
 class Shared(Generic[T]):
     """Opens something once in each process, however many threads and event loops ask for it at the same time."""
 
@@ -65,10 +71,26 @@ class Shared(Generic[T]):
         self._open = open
         #: By process and URL. There is no lock, which a fork could leave locked.
         self._opened: dict[tuple[int, str], Future[T]] = {}
+        #: The result of the last future that has succeeded, with its key. To ask a future takes a lock.
+        self._last: tuple[tuple[int, str], T] | None = None
+
+    def if_open(self, url: str) -> T | None:
+        key = _key_of(url)
+        if (last := self._last) is not None and last[0] == key:
+            return last[1]
+        opened = self._opened
+        future = opened.get(key)
+        if future is None or not future.done() or future.exception() is not None:
+            return None
+        self._last = (key, future.result())
+        # Another thread may have taken it meanwhile.
+        if self._opened is not opened:
+            self._last = None
+        return future.result()
 
     def get(self, url: str) -> Future[T]:
         """What is open or being opened. After a failure, the next call tries again."""
-        key = (os.getpid(), url)
+        key = _key_of(url)
         if (known := self._opened.get(key)) is not None:
             return known
         future = Future[T]()
@@ -87,5 +109,6 @@ class Shared(Generic[T]):
     def take(self) -> list[T]:
         """Forgets what this process has opened, and returns it to be closed."""
         opened, self._opened = self._opened, {}
-        own = [future for (process, _), future in list(opened.items()) if process == os.getpid()]
+        self._last = None
+        own = [future for (process, _), future in list(opened.items()) if process == process_generation()]
         return [future.result() for future in own if future.exception() is None]

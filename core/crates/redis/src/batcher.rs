@@ -192,7 +192,7 @@ impl<F: BatchKind> Batcher<F> {
         self.call(next, alone && !close);
         if let Some(reading) = reading {
             let patience = if is_blocking { MAX_BLOCKING_ANSWER_WAIT } else { MAX_ANSWER_WAIT };
-            self.link.servers.lone_calls.kept(reading.until(patience, || !verdict.is_empty()));
+            self.link.servers.lone_calls.kept(reading.until(patience, close, || !verdict.is_empty()));
         }
         let verdict = verdict.await.unwrap_or_else(|_| Err(closed_meanwhile()));
         std::mem::forget(leaving);

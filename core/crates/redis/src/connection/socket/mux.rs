@@ -37,10 +37,15 @@ const AT_ONCE: usize = 4 << 10;
 /// How many bytes may wait for the socket before calls are refused: the server has stopped reading.
 const UNSENT: usize = 64 << 20;
 
+/// A socket that no caller has taken for this long goes back to the runtime, which notices the end of a connection.
+const MAX_PARKING_TIME: Duration = Duration::from_millis(10);
+
 /// The connection, as its callers and its two tasks share it.
 pub(crate) struct Mux {
     outbox: Mutex<Outbox>,
     writable: Notify,
+    /// Is notified when [`Outbox::is_parking_timed`] is set.
+    has_parked: Notify,
     dead: watch::Sender<bool>,
     inbox: Inbox,
     /// When something has arrived last: a slow connection lives as long as this rises.
@@ -67,13 +72,22 @@ pub(crate) struct Reading {
 
 impl Reading {
     /// Reads until `done`, which an answer is to make true; gives up after `patience`, and returns whether it is done.
-    pub(crate) fn until(self, patience: Duration, done: impl Fn() -> bool + Sync) -> bool {
+    /// `expects_more` says that the caller is in a loop of calls.
+    pub(crate) fn until(
+        self,
+        patience: Duration,
+        expects_more: bool,
+        done: impl Fn() -> bool + Sync,
+    ) -> bool {
         let blocking = self.blocking;
         let mut reading = Some(self);
         // The socket goes back first: the thread may then wait long for the lock of its language.
         blocking(&mut || {
             if let Some(reading) = reading.take() {
                 reading.read(patience, &done);
+                if expects_more {
+                    reading.mux.park(reading.socket);
+                }
             }
         });
         done()
@@ -102,6 +116,11 @@ struct Outbox {
     unsent: Vec<u8>,
     /// The calls that wait for an answer, in their order; or why there are no more answers.
     waiting: std::result::Result<VecDeque<Waiting>, Failure>,
+    /// The reading half, between two calls of a caller that reads by itself. To return and borrow it costs two system calls.
+    parked: Option<Loan>,
+    /// Whether it was parked since the timer last looked, and whether that timer runs.
+    is_newly_parked: bool,
+    is_parking_timed: bool,
 }
 
 /// A call that waits for its answer.
@@ -136,12 +155,20 @@ impl Mux {
         (reading, socket, direct): Socket,
         router: Arc<Router>,
     ) -> (Arc<Self>, impl Future<Output = ()> + Send + 'static) {
-        let outbox = Mutex::new(Outbox { socket, unsent: Vec::new(), waiting: Ok(VecDeque::new()) });
+        let outbox = Mutex::new(Outbox {
+            socket,
+            unsent: Vec::new(),
+            waiting: Ok(VecDeque::new()),
+            parked: None,
+            is_newly_parked: false,
+            is_parking_timed: false,
+        });
         let (writable, dead) = (Notify::new(), watch::Sender::new(false));
         let incoming = Incoming { socket: reading, reader: Reader::default(), over: None };
         let mux = Arc::new(Self {
             outbox,
             writable,
+            has_parked: Notify::new(),
             dead,
             inbox: Inbox::new(router),
             last_arrival: Mutex::new(time::now()),
@@ -155,6 +182,7 @@ impl Mux {
                 biased;
                 why = std::future::poll_fn(|context| mux.incoming.lock().poll(mux, context)) => why,
                 never = mux.write() => match never {},
+                never = mux.limit_parking() => match never {},
                 () = mux.until_dead() => Failure::Lost,
             };
             mux.end(&why);
@@ -194,6 +222,8 @@ impl Mux {
             }
         };
         waiting.extend(who);
+        // Nobody else would read the answer.
+        outbox.parked = None;
         if !outbox.send(commands) {
             self.writable.notify_one();
         }
@@ -201,8 +231,30 @@ impl Mux {
 
     /// Lets a caller read the answer to the call that it is about to make. `None` if another caller reads, or nobody can.
     pub(crate) fn reading(self: &Arc<Self>, blocking: Blocking) -> Option<Reading> {
-        let socket = self.direct.lock().as_ref()?.borrow()?;
+        let parked = self.outbox.lock().parked.take();
+        let socket = parked.or_else(|| self.direct.lock().as_ref()?.borrow())?;
         Some(Reading { mux: self.clone(), socket, blocking })
+    }
+
+    /// Keeps the reading half for the next call of its caller, if no answer is due.
+    fn park(&self, socket: Loan) {
+        let mut outbox = self.outbox.lock();
+        if outbox.waiting.as_ref().is_ok_and(VecDeque::is_empty) {
+            outbox.parked = Some(socket);
+            outbox.is_newly_parked = true;
+            if !std::mem::replace(&mut outbox.is_parking_timed, true) {
+                self.has_parked.notify_one();
+            }
+        }
+    }
+
+    async fn limit_parking(&self) -> Infallible {
+        loop {
+            self.has_parked.notified().await;
+            while self.outbox.lock().goes_on_parking() {
+                time::sleep_awake(time::awake() + MAX_PARKING_TIME).await;
+            }
+        }
     }
 
     pub(crate) fn last_arrival(&self) -> Instant {
@@ -297,6 +349,7 @@ impl Mux {
         self.incoming.lock().socket = Box::new(tokio::io::empty());
         let waiting = {
             let mut outbox = self.outbox.lock();
+            outbox.parked = None;
             outbox.socket = Box::new(tokio::io::sink()); // closed before anybody can send anything again
             match &outbox.waiting {
                 Ok(_) => std::mem::replace(&mut outbox.waiting, Err(why.clone())),
@@ -363,6 +416,15 @@ impl Incoming {
 }
 
 impl Outbox {
+    /// Returns the reading half to the runtime, unless a caller has parked it since the last time.
+    fn goes_on_parking(&mut self) -> bool {
+        self.is_parking_timed = std::mem::take(&mut self.is_newly_parked);
+        if !self.is_parking_timed {
+            self.parked = None;
+        }
+        self.is_parking_timed
+    }
+
     /// Sends as much as the socket takes at once; `false` if something is left for [`Outbox::drain`].
     fn send(&mut self, command: &[u8]) -> bool {
         if !self.unsent.is_empty() {
