@@ -26,7 +26,7 @@ const work = async () => {
   if (done === BACKLOG) finish();
 };
 start = performance.now();
-const worker = await pool.work({ work }, { concurrency: CALLERS });
+const worker = await pool.work({ work }, { concurrency: CALLERS, keepDone: 1 });
 await all;
 say("process", { concurrency: CALLERS }, start);
 await worker.close();

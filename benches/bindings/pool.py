@@ -3,6 +3,7 @@
 import asyncio
 import itertools
 import json
+import subprocess
 import sys
 import time
 
@@ -11,10 +12,11 @@ import ponos
 PAYLOAD = b"t" * 100
 CALLERS = 64
 BACKLOG = CALLERS * 600
+LIVE_TASKS = 10_000
 
 
-def say(bench: str, params: dict[str, object], seconds: float) -> None:
-    print(json.dumps({"bench": bench, "params": params, "ops_per_s": BACKLOG / seconds}), flush=True)
+def say(bench: str, params: dict[str, object], seconds: float, tasks: int = BACKLOG) -> None:
+    print(json.dumps({"bench": bench, "params": params, "ops_per_s": tasks / seconds}), flush=True)
 
 
 async def main(url: str) -> None:
@@ -37,7 +39,7 @@ async def main(url: str) -> None:
                 all_done.set()
 
         start = time.perf_counter()
-        async with pool.work({"work": work}, concurrency=CALLERS):
+        async with pool.work({"work": work}, concurrency=CALLERS, keep_done=1):
             await all_done.wait()
             say("process", {"concurrency": CALLERS}, time.perf_counter() - start)
 
@@ -57,11 +59,39 @@ async def typed_function(url: str) -> None:
     for _ in range(BACKLOG // CALLERS):
         await asyncio.gather(*(work.enqueue(PAYLOAD.decode()) for _ in range(CALLERS)))
     start = time.perf_counter()
-    async with app.work():
+    async with app.work(keep_done=1):
         await all_done.wait()
         say("process_def", {}, time.perf_counter() - start)
     await app.close()
 
 
+def live_function(url: str, role: str) -> None:
+    """Runs such a function while a producer in another process adds one task after the other."""
+    app = ponos.App(url, "live")
+    starts: list[float] = []
+
+    @app.task(name="work")
+    def work(_text: str) -> None:
+        starts.append(time.perf_counter())
+
+    async def run_all() -> None:
+        async with app.work(keep_done=1):
+            with subprocess.Popen([sys.executable, __file__, url, "produce"]):
+                while len(starts) < LIVE_TASKS:
+                    await asyncio.sleep(0.05)
+        await app.close()
+
+    if role == "produce":
+        for _ in range(LIVE_TASKS):
+            work.enqueue(PAYLOAD.decode())
+    else:
+        asyncio.run(run_all())
+        say("process_live", {}, starts[-1] - starts[0], LIVE_TASKS)
+
+
+if sys.argv[2:] == ["produce"]:
+    live_function(sys.argv[1], "produce")
+    sys.exit()
 asyncio.run(main(sys.argv[1]))
 asyncio.run(typed_function(sys.argv[1]))
+live_function(sys.argv[1], "work")

@@ -3,11 +3,14 @@
 import itertools
 import json
 import os
+import subprocess
 import sys
 import time
 from collections.abc import Callable
 
-SYSTEM, PORT = sys.argv[1:]
+SYSTEM, PORT = sys.argv[1:3]
+#: `backlog` fills the queue first. With `live` a process in the role `produce` does that while the worker runs.
+ROLE = sys.argv[3] if sys.argv[3:] else "backlog"
 URL = f"redis://127.0.0.1:{PORT}"
 BACKLOG = 10_000
 PAYLOAD = "t" * 100
@@ -24,7 +27,7 @@ def work(_payload: str) -> None:
         first_start = time.perf_counter()
     if number == BACKLOG:
         rate = BACKLOG / (time.perf_counter() - first_start)
-        sample = {"bench": "process", "params": {}, "ops_per_s": rate}
+        sample = {"bench": "process_live" if ROLE == "live" else "process", "params": {}, "ops_per_s": rate}
         print(json.dumps(sample), file=sys.__stdout__, flush=True)
         os._exit(0)
 
@@ -39,9 +42,17 @@ def with_dramatiq() -> None:
     from dramatiq.brokers.redis import RedisBroker
 
     broker = RedisBroker(url=URL)
-    fill(dramatiq.actor(work, broker=broker).send)
+    actor = dramatiq.actor(work, broker=broker, queue_name="backlog" if ROLE == "backlog" else "live")
+    if ROLE == "backlog":
+        subprocess.run([sys.executable, __file__, SYSTEM, PORT, "live"], check=True)
+    if ROLE != "live":
+        fill(actor.send)
+    if ROLE == "produce":
+        return
     broker.emit_after("process_boot")
     dramatiq.Worker(broker).start()
+    if ROLE == "live":
+        subprocess.run([sys.executable, __file__, SYSTEM, PORT, "produce"], check=True)
     time.sleep(600)
 
 

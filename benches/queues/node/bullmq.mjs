@@ -1,5 +1,7 @@
-// A queue of BullMQ, with its default settings.
+// A queue of BullMQ, with its default settings but for its retention.
 import { Queue, QueueEvents, Worker } from "bullmq";
+
+const RETENTION = { removeOnComplete: { count: 1_024 } };
 
 export async function connect(port, name) {
   const connection = { host: "127.0.0.1", port: Number(port), maxRetriesPerRequest: null };
@@ -19,7 +21,7 @@ export async function connect(port, name) {
       return async (data) => (await queue.add("work", data)).waitUntilFinished(events);
     },
     work: (concurrency, handler) =>
-      ready(new Worker(name, (job) => handler(job.data), { connection, concurrency })),
+      ready(new Worker(name, (job) => handler(job.data), { connection, concurrency, ...RETENTION })),
     async close() {
       for (const part of opened) await part.close();
     },

@@ -4,6 +4,8 @@ import { createConnection } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
 const AT_ONCE = 64;
+/** After this many tasks, each system deletes one for each that ends. */
+const WARM_UP = 1_100;
 
 /** A value that has so many bytes as JSON. */
 const payload = (bytes) => ({ text: "t".repeat(bytes - '{"text":""}'.length) });
@@ -31,16 +33,15 @@ async function rates(queue, bytes, each) {
   ];
 }
 
-/** The same under a limit, with an id and a priority for each task. */
-async function ratesWithOptions(queue, each) {
+/** The same queue under a limit, with an id and a priority for each task. */
+async function withOptions(queue) {
   let added = 0;
   const enqueue = (data) => {
     added += 1;
     return queue.enqueueWith(data, `task-${added}`, 1 + (added % 10));
   };
   await queue.limit(1_000);
-  const samples = await rates({ ...queue, enqueue }, 100, each);
-  return samples.map((sample) => ({ ...sample, params: { options: true } }));
+  return { ...queue, enqueue };
 }
 
 /** The processor seconds that the server has used. */
@@ -57,9 +58,11 @@ async function serverSeconds(port) {
 async function lone(port, queue, count) {
   let started = () => {};
   await queue.work(AT_ONCE, async () => started());
+  const runOne = () => Promise.all([new Promise((resolve) => (started = resolve)), queue.enqueue(payload(100))]);
+  for (let left = WARM_UP; left > 0; left -= 1) await runOne();
   const before = await serverSeconds(port);
   for (let left = count; left > 0; left -= 1) {
-    await Promise.all([new Promise((resolve) => (started = resolve)), queue.enqueue(payload(100))]);
+    await runOne();
     await sleep(2);
   }
   const seconds = (await serverSeconds(port)) - before;
@@ -87,7 +90,11 @@ export async function empty(port, connect, seconds) {
   const samples = [];
   for (const bytes of [100, 1_000])
     samples.push(...(await rates(await connect(bytes), bytes, Math.ceil(75 * seconds))));
-  samples.push(...(await ratesWithOptions(await connect("options"), Math.ceil(75 * seconds))));
   samples.push(await lone(port, await connect("lone"), Math.ceil(125 * seconds)));
+  const ofOptions = [
+    ...(await rates(await withOptions(await connect("options")), 100, Math.ceil(75 * seconds))),
+    await lone(port, await withOptions(await connect("lone-options")), Math.ceil(125 * seconds)),
+  ];
+  samples.push(...ofOptions.map((sample) => ({ ...sample, params: { options: true } })));
   return [...samples, await roundTrips(await connect("result"), Math.ceil(250 * seconds))];
 }

@@ -1,5 +1,8 @@
-// A pool of Ponos, with its default settings.
+// A pool of Ponos, with its default settings but for its retention.
 import { json, open } from "@ponos/ponos";
+
+// It keeps one task for each of its 1,024 slots.
+const RETENTION = { keepDone: 1, keepIdsForMs: 1 };
 
 export async function connect(port, name) {
   const client = await open(`redis://127.0.0.1:${port}`);
@@ -9,7 +12,7 @@ export async function connect(port, name) {
     enqueueWith: (data, id, priority) => pool.enqueue("work", data, { taskId: id, priority }),
     limit: (running) => pool.limitKind("work", { running }),
     caller: async () => async (data) => (await pool.enqueue("work", data)).result(),
-    work: (concurrency, handler) => pool.work({ work: (job) => handler(job.payload) }, { concurrency }),
+    work: (concurrency, handler) => pool.work({ work: (job) => handler(job.payload) }, { concurrency, ...RETENTION }),
     close: () => client.close(),
   };
 }

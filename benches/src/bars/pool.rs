@@ -52,6 +52,13 @@ pub(crate) const BARS: &[Bar] = &[
     ),
     python_function("dramatiq", 1.5),
     python_function("celery", 4.0),
+    bar(
+        "the same, while one producer in another process adds the tasks",
+        ("ponos python", "process_live", RATE),
+        ("dramatiq", "process_live", RATE),
+        1.0,
+        true,
+    ),
     rate("run tasks on memory://", RUST, "process_embedded", 100_000.0),
     thrice("enqueue, 64 callers", ENQUEUE, ASYNQ),
     thrice("enqueue, 64 callers", ENQUEUE, BULLMQ),

@@ -52,7 +52,8 @@ pub(crate) const BARS: &[Bar] = rows![
     thrice("Node: enqueue empty tasks of 1 KB", "enqueue bytes=1000"),
     thrice("Node: run empty tasks of 100 B", "process bytes=100"),
     thrice("Node: run empty tasks of 1 KB", "process bytes=1000"),
-    bar("Node: run tasks with a limit, ids and priorities", (NODE.0, OPTIONS, RATE), (NODE.1, OPTIONS, RATE), 1.5, true),
-    near("Node: server's time for a lone task", NODE, "lone_task", GET, 1.0),
+    bar("Node: run tasks with a limit, ids and priorities", (NODE.0, OPTIONS, RATE), (NODE.1, OPTIONS, RATE), 1.7, true),
+    near("Node: server's time for a lone task", NODE, "lone_task", GET, 1.0 / 1.2),
+    near("Node: the same with a limit, an id and a priority", NODE, "lone_task options=true", GET, 1.0 / 1.2),
     near("Node: enqueue to result, p50", NODE, "result", "p50_us", 0.4),
 ];

@@ -12,6 +12,7 @@ use serde_json::json;
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
 
+use super::pool::with_short_retention;
 use crate::sample::Sample;
 
 const WORKERS: usize = 10;
@@ -65,8 +66,12 @@ impl Application {
         let cost = before.each(&server, self.tasks);
         let long_calls: f64 =
             server.command(&["SLOWLOG", "LEN"]).trim().trim_start_matches(':').parse().expect("a number");
-        let calls: u64 =
-            server.calls().into_iter().filter(|(name, _)| name == "evalsha").map(|(_, calls)| calls).sum();
+        let calls: u64 = server
+            .calls()
+            .into_iter()
+            .filter(|(name, _)| name == "evalsha" || name == "fcall")
+            .map(|(_, calls)| calls)
+            .sum();
         client.close().await;
         let params = [("kinds", json!(self.kinds)), ("parts", json!(self.kind_sets))];
         Ok([
@@ -132,7 +137,7 @@ impl Application {
             let kinds = (worker % self.kind_sets..self.kinds).step_by(self.kind_sets);
             let handlers =
                 kinds.fold(Handlers::new(), |all, kind| all.on(&format!("kind-{kind}"), work.clone()));
-            workers.push(pool.work(handlers).await?);
+            workers.push(pool.work_with(handlers, with_short_retention()).await?);
         }
         progress.1.notified().await;
         Ok(())

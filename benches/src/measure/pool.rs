@@ -120,6 +120,13 @@ async fn add_backlog(pool: &Pool) -> Result<()> {
     Ok(())
 }
 
+/// A pool that has run for a while deletes a task for each that ends. With these options it does so from the 1,024th on.
+pub(super) fn with_short_retention() -> WorkOptions {
+    let mut options = WorkOptions::default().keep_done(1, Duration::from_secs(1));
+    options.keep_ids_for = Duration::ZERO;
+    options
+}
+
 /// Returns how many tasks ran in a second.
 async fn run_backlog(pool: &Pool) -> Result<f64> {
     let (done, all) = (AtomicUsize::new(0), Arc::new(Notify::new()));
@@ -131,7 +138,7 @@ async fn run_backlog(pool: &Pool) -> Result<f64> {
         async { Ok::<_, Infallible>(()) }
     };
     let start = Instant::now();
-    let options = WorkOptions::default().concurrency(CONCURRENCY);
+    let options = with_short_retention().concurrency(CONCURRENCY);
     let worker = pool.work_with(Handlers::new().on("work", work), options).await?;
     all.notified().await;
     let rate = BACKLOG as f64 / start.elapsed().as_secs_f64();

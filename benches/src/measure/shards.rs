@@ -70,7 +70,13 @@ impl Layout {
     }
 
     fn script_calls(&self) -> u64 {
-        self.cluster.nodes.iter().filter_map(|node| node.calls().get("evalsha").copied()).sum()
+        self.cluster
+            .nodes
+            .iter()
+            .flat_map(RedisServer::calls)
+            .filter(|(name, _)| name == "evalsha" || name == "fcall")
+            .map(|(_, calls)| calls)
+            .sum()
     }
 
     /// The time of the busiest shard for a task, the capacity that follows from it, and the script calls for 1,000 tasks.
