@@ -6,9 +6,10 @@
 )]
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-use ponos::pool::{Handlers, Job};
+use ponos::pool::{Handlers, Job, Limit, Rate, TaskOptions, Whose};
 use ponos::ring::Ring;
 use ponos::{Error, Ponos, Result, StreamOptions};
 use ponos_test_support::{RedisServer, patient, until};
@@ -88,18 +89,52 @@ fn a_publish_at_the_retention_limit_only_adds_a_read_of_the_groups_and_a_trim() 
     Ok(())
 }
 
-#[test]
-fn a_task_of_an_idle_pool_is_three_scripts_however_many_workers_wait() -> Result<()> {
+/// The commands for one task with an id and a priority, under limits that are not reached, while four workers wait.
+fn commands_of_lone_task(options: &TaskOptions) -> Result<String> {
     let runtime = runtime();
     let server = RedisServer::start();
-    let client = runtime.block_on(Ponos::open(&patient(&server.url())))?;
+    let client = runtime.block_on(Ponos::open(&format!("{}&functions=false", patient(&server.url()))))?;
     let pool = runtime.block_on(client.pool("p"))?;
+    let rate = Some(Rate { count: 1_000_000, per: 1_000, burst: 1 });
+    for (whose, limit) in [
+        (
+            Whose::Kind("kind".into()),
+            Limit { running: Some(1_000), waiting: Some(1_000), ..Limit::default() },
+        ),
+        (Whose::Tenant("acme".into()), Limit { rate, ..Limit::default() }),
+        (Whose::Kind("other".into()), Limit { paused: true, ..Limit::default() }),
+    ] {
+        runtime.block_on(pool.limit(&whose, limit))?;
+    }
     let handlers = || Handlers::new().on("kind", async |_: Job| Ok::<_, Error>(""));
     let _workers = (0..4).map(|_| runtime.block_on(pool.work(handlers()))).collect::<Result<Vec<_>>>()?;
-    let run_task = async || pool.enqueue("kind", VALUE).await?.result().await;
-    let commands = commands(&runtime, &server, &run_task);
+    let tasks = AtomicU32::new(0);
+    let run_task = async || {
+        let id = format!("task-{}", tasks.fetch_add(1, Ordering::Relaxed));
+        pool.enqueue_with("kind", VALUE, options.clone().tenant("acme").priority(3).id(id))
+            .await?
+            .result()
+            .await
+    };
+    Ok(commands(&runtime, &server, &run_task))
+}
+
+#[test]
+fn a_lone_task_under_limits_is_two_scripts_on_their_fast_path() -> Result<()> {
+    let commands = commands_of_lone_task(&TaskOptions::default())?;
+    assert_eq!(commands.matches("evalsha").count(), 2, "{commands}");
+    // The wait for the result is among them.
+    assert!(commands.split(' ').count() <= 35, "{commands}");
+    Ok(())
+}
+
+#[test]
+fn a_lone_task_that_may_not_be_pushed_is_three_scripts_on_their_fast_path() -> Result<()> {
+    let mut options = TaskOptions::default();
+    options.retry.crashes = 0;
+    let commands = commands_of_lone_task(&options)?;
     assert_eq!(commands.matches("evalsha").count(), 3, "{commands}");
-    // The scripts and their commands are 44. The wait for the result reads too, and so may a worker on standby.
+    // The wait for the result reads too, and so may a worker on standby.
     assert!(commands.split(' ').count() <= 48, "{commands}");
     Ok(())
 }
@@ -111,7 +146,7 @@ fn an_enqueue_is_one_script_on_its_fast_path() -> Result<()> {
     let client = runtime.block_on(Ponos::open(&patient(&server.url())))?;
     let pool = runtime.block_on(client.pool("p"))?;
     let enqueue = async || pool.enqueue("kind", VALUE).await;
-    let wanted = "evalsha exists hget hget hmget hmget hset hset zadd zrangebylex";
+    let wanted = "evalsha hget hget hmget hmget hmget hset hset zadd zrangebylex";
     assert_eq!(commands(&runtime, &server, &enqueue), wanted);
     assert_at_most(allocations(&runtime, &enqueue), 32);
     Ok(())

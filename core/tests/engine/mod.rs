@@ -7,6 +7,7 @@ mod deprecated;
 mod differential;
 mod endings;
 mod far;
+mod functions;
 mod late_writes;
 mod load;
 mod odd_servers;

@@ -3,7 +3,6 @@
 
 use std::path::Path;
 
-use ponos::pool::TaskOptions;
 use ponos::{Error, Ponos, Result};
 use ponos_test_support::{RedisServer, patient};
 
@@ -21,12 +20,13 @@ fn source_of(error: &Error) -> (String, String) {
 async fn an_error_names_the_line_of_an_included_file_or_a_lazy_module() -> Result<()> {
     let server = RedisServer::start();
     let pool = Ponos::open(&patient(&server.url())).await?.pool("p").await?;
-    assert_eq!(server.command(&["SET", "ponos:{p}:w:p:m", "not a hash of accounts"]), "+OK\r\n");
-    let keyed = TaskOptions::default().key("k");
-    for (options, wanted) in [(TaskOptions::default(), "pool/fast/apply.lua"), (keyed, "pool/counts.lua")] {
-        let (file, line) = source_of(&pool.enqueue_with("mail", "", options).await.unwrap_err());
+    for (key, wanted, call) in
+        [("m", "pool/counts.lua", "'HMGET', ACCOUNTS"), ("i", "pool/prelude.lua", "'ZRANGEBYLEX'")]
+    {
+        assert_eq!(server.command(&["SET", &format!("ponos:{{p}}:w:p:{key}"), "a string"]), "+OK\r\n");
+        let (file, line) = source_of(&pool.enqueue("mail", "").await.unwrap_err());
         assert_eq!(file, wanted);
-        assert!(line.contains("call('HMGET', ACCOUNTS"), "{line}");
+        assert!(line.contains(call), "{line}");
     }
     Ok(())
 }

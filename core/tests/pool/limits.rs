@@ -6,11 +6,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use ponos::pool::{Handlers, Job, Limit, Pool, PoolOptions, Whose};
+use ponos::pool::{Handlers, Job, KindOptions, Limit, Pool, PoolOptions, Rate, TaskState, Whose};
 use ponos::{Ponos, Result};
-use ponos_test_support::until;
+use ponos_test_support::{Log, until};
 
-use super::everywhere;
+use super::{everywhere, reaches};
+use crate::topology::warnings;
 
 /// What the handlers of a test do together.
 #[derive(Default)]
@@ -101,4 +102,32 @@ async fn no_more_tasks_run_than_a_limit_allows_whoever_runs_them() {
         })
         .await;
     }
+}
+
+#[tokio::test]
+async fn a_function_that_wakes_under_a_rate_is_warned_unless_it_is_a_workflow() {
+    everywhere(async |url| {
+        let log = Log::capture();
+        let pool = Ponos::open(&url).await?.pool("p").await?;
+        let rate = Some(Rate { count: 2, per: 3_600_000, burst: 2 });
+        let nap = async |job: Job| {
+            job.wait("first", None).await?;
+            job.wait("second", None).await.map(drop)
+        };
+        let handlers = Handlers::new().on("declared", nap).on("undeclared", nap);
+        let _worker = pool.work(handlers.defaults("declared", KindOptions::default().workflow())).await?;
+        for kind in ["declared", "undeclared"] {
+            pool.limit(&Whose::Kind(kind.into()), Limit { rate, ..Limit::default() }).await?;
+        }
+        let workflow = pool.enqueue("declared", "").await?;
+        for signal in ["first", "second"] {
+            reaches(&workflow, TaskState::Waiting).await?;
+            workflow.signal(signal, "").await?;
+        }
+        workflow.result().await?;
+        assert_eq!(warnings(&log, &["each waking"]), 0);
+        pool.enqueue("undeclared", "").await?;
+        until("the warning", async || Ok::<_, ponos::Error>(warnings(&log, &["each waking"]) == 1)).await
+    })
+    .await;
 }

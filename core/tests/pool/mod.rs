@@ -25,6 +25,7 @@ mod odd_servers;
 mod on_dead;
 mod operator;
 mod options;
+mod pushes;
 mod queue;
 mod recovery;
 mod replay;

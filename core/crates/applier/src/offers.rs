@@ -1,25 +1,20 @@
-//! The offers of idle workers. The applier repeats the last sync of such a worker in the commit that wakes it, and **pushes** the reply.
+//! The [offers](ponos_pool_model::pool::worker::offer) of idle workers. The applier repeats the last sync of such a worker in the
+//! commit that wakes it, and pushes the reply. The reply to a sync that has crossed a push is pushed too.
 //!
-//! A push takes the number of the worker's next sync. So the worker notices a lost one, and recovers it as it does a lost reply.
-//! If its own sync crosses a push, that is renumbered and its reply is pushed too.
 //! Offers are not stored. Without one, a worker is woken, and a sync that has crossed is refused and sent again.
 
 use std::collections::BTreeMap;
 
 use ponos_pool_model::pool::WorkerId;
-use ponos_pool_model::pool::command::{Claimed, MAX_UNCONFIRMED_PUSHES, Sync, Synced};
-use ponos_pool_model::pool::records::Task;
+use ponos_pool_model::pool::command::{MAX_UNCONFIRMED_PUSHES, Sync, Synced};
+use ponos_pool_model::pool::worker::offer::{MAX_PUSHED_BODY_BYTES, MAX_SILENCE_MS, may_push};
 use ponos_store::machine::Command;
 use ponos_store::object::Object;
 
 use crate::batch;
 
-/// A worker that is silent for longer has missed a heartbeat. It may be frozen, so it gets no tasks unasked.
-const MAX_SILENCE_MS: u64 = 1_250;
-/// After this long, its offer is dropped.
+/// The offer of a worker that is silent for this long is dropped.
 const OFFER_RETENTION_MS: u64 = 10_000;
-/// A larger body ends an offer, which keeps the recovery of all its pushes small.
-const MAX_BODY_BYTES: usize = 64 << 10;
 
 #[derive(Clone)]
 pub(crate) struct Offer {
@@ -30,24 +25,13 @@ pub(crate) struct Offer {
     pub(crate) pushes: Vec<u32>,
 }
 
-/// Whether one more crash would neither give a task up nor make it a suspect for the second time.
-fn survives_crash(claimed: &Claimed) -> bool {
-    Task::decode(claimed.id.clone(), claimed.head.clone())
-        .is_some_and(|task| task.head.crashes == 0 && task.spec.crashes > 0)
-}
-
-/// Whether a reply may go to a worker that has not asked for it.
-pub(crate) fn may_push(synced: &Synced) -> bool {
-    synced.signals.is_empty() && synced.claimed.iter().all(survives_crash)
-}
-
 impl Offer {
     /// The offer that a sync leaves. `pushes` includes this reply, if it is pushed.
     pub(crate) fn after(client: u64, sync: &Sync, synced: &Synced, pushes: Vec<u32>) -> Option<Self> {
         let claimed = synced.claimed.len() as u32;
         let is_useful = (claimed < sync.capacity || !pushes.is_empty()) && !synced.more && !synced.draining;
         let is_small = pushes.len() < MAX_UNCONFIRMED_PUSHES
-            && synced.claimed.iter().all(|task| task.body.len() <= MAX_BODY_BYTES);
+            && synced.claimed.iter().all(|task| task.body.len() <= MAX_PUSHED_BODY_BYTES);
         let next = Sync {
             number: sync.number + 1,
             confirmed: sync.number,

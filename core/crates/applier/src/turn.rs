@@ -10,6 +10,7 @@ use bytes::Bytes;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::WorkerId;
 use ponos_pool_model::pool::command::{self as pool, Pushed, Reply, Sync, Synced};
+use ponos_pool_model::pool::worker::offer::may_push;
 use ponos_store::machine::requests::{self, Request};
 use ponos_store::machine::sessions::Rejection;
 use ponos_store::machine::{self, Answer, Command, catalog, sessions};
@@ -20,7 +21,7 @@ use ponos_store::transaction::Moment;
 
 use crate::batch::{self, Batch, Failure, Header, Outcome};
 use crate::cache::{Cache, Miss};
-use crate::offers::{Offer, Offers, Worker, may_push};
+use crate::offers::{Offer, Offers, Worker};
 use crate::readahead::{MAX_MISSES, Misses, Reach};
 use crate::server::Flags;
 

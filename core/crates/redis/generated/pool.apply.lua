@@ -35,10 +35,13 @@ end
 local call, pack, read, sub, byte = redis.call, struct.pack, struct.unpack, string.sub, string.byte
 local unpack, pcall, concat, min, max, floor = unpack, pcall, table.concat, math.min, math.max, math.floor
 local RECORDS, ACCOUNTS, LIMITS, ROUTES, INDEX, HEARTBEATS = KEYS[1], KEYS[2], KEYS[3], KEYS[4], KEYS[5], KEYS[6]
-local now = tonumber(ARGV[2])
+local now, this_run = tonumber(ARGV[2]), tonumber(server_run)
 
 
 local header
+
+
+local fetched = { nil, nil, nil, nil }
 
 local function stamp()
   local next = header.stamp + 1
@@ -57,53 +60,97 @@ local function own_id_entry(id, tenant)
   local dot = tenant ~= '' and string.find(id, '.', 1, true)
   return dot and pack('>c1I2c0c0', 'N', #id - dot, sub(id, dot + 1), tenant)
 end
+
+local function channel_of(worker) return ARGV[1] .. string.format('-%08x%08x', read('>I4I4', worker)) end
+
 --@pool/history.lua:2
 local function next_history(stored)
-  local here = tonumber(server_run)
-  if not stored or #stored < 24 then return pack('>I8I8I8', here, now, 1) end
+  if not stored or #stored < 24 then return pack('>I8I8I8', this_run, now, 1) end
   local run, generation, count = read('>I8I8I8', stored)
-  if here == run or here == 0 then
+  if this_run == run or this_run == 0 then
     return pack('>I8I8I8c0', run, generation, count + 1, sub(stored, 25))
   end
 
-  return pack('>I8I8I8c0', here, max(now, generation + 1), 1, sub(stored, 9, 120))
+  return pack('>I8I8I8c0', this_run, max(now, generation + 1), 1, sub(stored, 9, 120))
 end
---@pool/modules.lua:6
+--@pool/worker/offer.lua:4
+local function new_offer(history, capacity, running, weight, pushes)
+  local _, generation = read('>I8I8I8', history)
+  return pack('>I8I4I4I4I4', generation, capacity, running, weight, pushes)
+end
+
+
+local function takes_pushes(sync) return this_run > 0 and byte(sync, -1) == 1 end
+
+
+local function crossed_pushes(offer, last, serial, recovers)
+  if serial > last or recovers == 1 or offer == '' then return 0 end
+  local _, _, _, _, pushes = read('>I8I4I4I4I4', offer)
+  return last - serial < pushes and last - serial + 1 or 0
+end
+
+
+local function synced_tag(crossed, worker, serial, capacity)
+  return crossed > 0 and pack('>Bc8I8I4', 14, worker, serial, capacity) or '\003'
+end
+--@pool/forms/script.lua:5
 local kind = byte(ARGV[3])
 if kind == 2 or kind == 3 or kind == 6 then
---@pool/fast/plan.lua:10
-local plan
+--@pool/fast/plan.lua:11
+local record_sets = { nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil }
+local index_adds = { nil, nil, nil, nil, nil, nil, nil, nil }
+local record_deletes, index_removes = {}, { nil, nil, nil, nil }
 
+local account_sets, account_deletes, messages
 
-
-local sets = { nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil, nil }
-local adds = { nil, nil, nil, nil, nil, nil, nil, nil }
-local removes = { nil, nil, nil, nil }
-local deletes, changes, ready = {}, {}, {}
 
 
 local shapes = {}
 
 local function set(key, value)
-  local count = #sets
-  sets[count + 1], sets[count + 2] = key, value
+  local count = #record_sets
+  record_sets[count + 1], record_sets[count + 2] = key, value
 end
+
+local function delete(key) record_deletes[#record_deletes + 1] = key end
 
 local function insert(entry)
-  local count = #adds
-  adds[count + 1], adds[count + 2] = '0', entry
+  local count = #index_adds
+  index_adds[count + 1], index_adds[count + 2] = '0', entry
+end
+
+local function remove(entry) index_removes[#index_removes + 1] = entry end
+
+local function publish(channel, message)
+  messages = messages or { nil, nil }
+  local count = #messages
+  messages[count + 1], messages[count + 2] = channel, message
 end
 
 
-local function load_header(stored, extension, history, own_history)
-  local format, migrating, has_aliases, last, due, members, routed, woken, done, dead, timekeeper, passes, cursor = read('>BBBI8I8I8I8I8I8I8c8BI4c0', stored)
+local function fetch(keys)
+  local values, count = call('HMGET', RECORDS, unpack(keys)), #fetched
+  fetched[count + 1], fetched[count + 2] = keys, values
+  return values
+end
+
+
+local function header_keys()
+  return { 'H', 'X', '#', '=', 'I', nil, nil, nil }
+end
+local ARCHIVE_KEY, OWN_KEYS = 5, 6
+
+
+local function load_header(keys)
+  local stored = fetch(keys)
+  local _, epoch = read('>I8I8I4', stored[2] or '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000')
+  if epoch > 0 or stored[3] ~= stored[4] then return false end
+  local format, migrating, has_aliases, last, due, members, routed, woken, done, dead, timekeeper, passes, cursor = read('>BBBI8I8I8I8I8I8I8c8BI4c0', stored[1])
   header = {
     format = format, has_aliases = has_aliases, stamp = last, due = due, members = members, routed = routed, woken = woken, done = done,
-    dead = dead, timekeeper = timekeeper, passes = passes, cursor = cursor, history = history,
+    dead = dead, timekeeper = timekeeper, passes = passes, cursor = cursor, history = next_history(stored[3]),
   }
-  local _, epoch = read('>I8I8I4', extension or '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000')
-  local is_open = (format == 3 or format == 4) and migrating == 0
-  return is_open and epoch == 0 and history == own_history and call('EXISTS', LIMITS) == 0
+  return (format == 3 or format == 4) and migrating == 0 and stored
 end
 
 
@@ -113,17 +160,300 @@ end
 
 
 local function new_shape(rest)
-  local counters, discards, flags, _, _, kind, version, tenant, priority, _, _, _, routing, _, _, _, hold, _, alias =
-    read('>c17Bc2I2c0c4I2c0c4I2c0BI4BBBI2c0I4I4BI2c0I2c0', rest)
-  if counters .. '\000' .. flags ~= '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000' or routing + hold + #alias > 0 then return end
+  local counters, discards, key_limit, for_pool, _, _, kind, version, tenant, priority, crashes, _, _, routing, _, _, _, hold, _, alias =
+    read('>c17BBBI2c0c4I2c0c4I2c0BI4BBBI2c0I4I4BI2c0I2c0', rest)
+  if counters ~= '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000' or key_limit + routing + hold + #alias > 0 then return end
   shapes[rest] = {
-    rest = rest, discards = discards, kind = kind, version = version, tenant = tenant, priority = priority,
-    added = 0, claimed = 0, ended = 0,
+    rest = rest, discards = discards, for_pool = for_pool, kind = kind, version = version, tenant = tenant, priority = priority,
+    crashes = crashes, added = 0, claimed = 0, ended = 0,
   }
   return shapes[rest]
 end
---@pool/modules.lua:9
-  if kind == 2 then
+
+
+local function apply_plan(plan)
+  local is_read, replies = pcall(plan)
+  if not is_read or not replies then return end
+  if index_removes[1] then call('ZREM', INDEX, unpack(index_removes)) end
+  if index_adds[1] then call('ZADD', INDEX, unpack(index_adds)) end
+  if account_sets then call('HSET', ACCOUNTS, unpack(account_sets)) end
+  if account_deletes then call('HDEL', ACCOUNTS, unpack(account_deletes)) end
+  set('H', pack('>BBBI8I8I8I8I8I8I8c8BI4c0', header.format, 0, header.has_aliases, header.stamp, header.due, header.members, header.routed,
+    header.woken, header.done, header.dead, header.timekeeper, header.passes, #header.cursor, header.cursor))
+  set('#', header.history)
+  set('=', header.history)
+  call('HSET', RECORDS, unpack(record_sets))
+  if record_deletes[1] then call('HDEL', RECORDS, unpack(record_deletes)) end
+  for at = 1, messages and #messages or 0, 2 do redis.pcall('PUBLISH', messages[at], messages[at + 1]) end
+  replies[#replies + 1] = header.history
+  return replies
+end
+--@pool/forms/script.lua:8
+  local plan
+  if kind == 6 then
+--@pool/fast/log.lua:3
+local function plan_log()
+  if not load_header(header_keys()) then return end
+  local replies, seen = {}, {}
+  for location = 3, #ARGV do
+    if byte(ARGV[location]) ~= 6 then return end
+    local id, claim, part, text = read('>I2c0I8I4c0I4c0', ARGV[location], 2)
+    if part ~= 'l' or seen[id] then return end
+    local head = fetch({ 'j' .. id })[1]
+    local state, _, order, _, fence, worker, _, _, _, _, behind = read('>BI8I8I8I8c8I8I4I4I4', head)
+    local start, rest = sub(head, 1, behind - 1), sub(head, behind)
+    if state ~= 117 or fence ~= claim or not new_shape(with_parts(rest, '\000')) then return end
+    local key, line = pack('>c1I8I2c0c1', 'q', order, #id, id, part), pack('>I4c0', #text, text)
+    local stored = fetch({ 'w' .. worker, key })
+    local log = stored[2] or '\000\000\000\000'
+    if not stored[1] or #log < 4 or #log - 4 + #line > 32768
+      or string.find(log, line, 5, true) then
+      return
+    end
+    set('j' .. id, start .. with_parts(rest, '\001'))
+    set(key, log .. line)
+    insert(key)
+    replies[location - 2], seen[id] = '\000', true
+  end
+  return replies
+end
+--@pool/forms/script.lua:11
+    plan = plan_log
+  else
+--@pool/fast/limits.lua:4
+local plain_accounts, plain_tallies = {}, {}
+local account_keys, read_account_keys = { 'p', nil, nil, nil }, 0
+
+
+local function ask_for_limits(kind, tenant)
+  local kind_key, tenant_key = 'k' .. kind, 't' .. tenant
+  local count = #account_keys
+  if plain_accounts[kind_key] == nil then
+    plain_accounts[kind_key] = false
+    account_keys[count + 1], account_keys[count + 2], count = kind_key, 'T' .. kind, count + 2
+  end
+  if plain_accounts[tenant_key] == nil then plain_accounts[tenant_key], account_keys[count + 1] = false, tenant_key end
+  return kind_key, tenant_key
+end
+
+local function decode_bounds(row, is_paused)
+  if not row then return { running = 2251799813685248, waiting = 2251799813685248, interval = 0, tolerance = 0, share = 1, is_paused = true } end
+  local running, waiting, interval, tolerance, share, paused = read('>I8I8I8I8I4B', row)
+  return {
+    running = running, waiting = waiting, interval = interval, tolerance = tolerance, share = share, is_paused = is_paused or paused == 1,
+    is_stored = true,
+  }
+end
+
+
+local function load_limits()
+  local first, last = read_account_keys + 1, #account_keys
+  if first > last then return true end
+  read_account_keys = last
+  local row_keys, count = { nil, nil, nil, nil, nil, nil }, 0
+  for at = first, last do
+    local key = account_keys[at]
+    if byte(key) ~= 84 then row_keys[count + 1], row_keys[count + 2], count = key, '!' .. key, count + 2 end
+  end
+  local rows, stored, row_at = call('HMGET', LIMITS, unpack(row_keys)), call('HMGET', ACCOUNTS, unpack(account_keys, first, last)), 1
+  for at = first, last do
+    local key, value = account_keys[at], stored[at - first + 1]
+    if byte(key) == 84 then
+      plain_tallies[key] = value
+    else
+      local row, is_paused, waiting, running, next = rows[row_at], rows[row_at + 1], 0, 0, 0
+      if row and byte(row, -1) == 255 then return false end
+      if value then waiting, running, next = read('>I8I8I8', value) end
+      plain_accounts[key] = { waiting = waiting, running = running, next = next, bounds = (row or is_paused) and decode_bounds(row, is_paused) }
+      row_at = row_at + 2
+    end
+  end
+  return true
+end
+
+
+local function allowed_starts(account)
+  local bounds = account.bounds
+  if not bounds then return 2251799813685248 end
+  local slack = now * 1000 + bounds.tolerance - max(account.next, now * 1000)
+  if bounds.is_paused or slack < 0 then return 0 end
+  return min(bounds.running - account.running, bounds.interval > 0 and floor(slack / bounds.interval) + 1 or 2251799813685248)
+end
+
+local function is_pool_blocked() return allowed_starts(plain_accounts['p']) <= 0 end
+
+
+local function count_in(key, added, claimed, ended)
+  local account = plain_accounts[key]
+  local bounds = account.bounds
+  if bounds then
+    if (added > 0 and account.waiting + added > bounds.waiting) or (ended > 0 and account.running >= bounds.running) then return false end
+    if claimed > 0 and bounds.interval > 0 then account.next = max(account.next, now * 1000) + claimed * bounds.interval end
+  end
+  account.waiting, account.running = max(0, account.waiting + added - claimed), max(0, account.running - ended) + claimed
+  account_keys[key] = true
+  return true
+end
+
+local function count_in_tally(key, added, claimed, ended)
+  local stored = plain_tallies[key]
+  if not stored then insert(key) end
+  local queued, running, done, all_added, all_started, all_done, rest = read('>I8I8I8I8I8I8c64', stored or '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000')
+  plain_tallies[key] = pack('>I8I8I8I8I8I8c64', max(0, queued + added - claimed), max(0, running - ended) + claimed,
+    done + ended, all_added + added, all_started + claimed, all_done + ended, rest)
+  account_keys[key] = true
+end
+
+
+local function count_shapes()
+  for _, shape in pairs(shapes) do
+    local added, claimed, ended = shape.added, shape.claimed, shape.ended
+    if added + claimed + ended > 0 then
+      local fits = count_in('k' .. shape.kind, added, claimed, ended)
+        and count_in('t' .. shape.tenant, added, claimed, ended)
+        and (shape.for_pool == 0 or count_in('p', added, claimed, ended))
+      if not fits then return false end
+      count_in_tally('T' .. shape.kind, added, claimed, ended)
+      shape.added, shape.claimed, shape.ended = 0, 0, 0
+    end
+  end
+  return true
+end
+
+
+local function plan_accounts()
+  for at = 1, #account_keys do
+    local key = account_keys[at]
+    local account = plain_accounts[key]
+    if account_keys[key] and account and account.waiting + account.running + account.next == 0 then
+      account_deletes = account_deletes or { nil, nil }
+      account_deletes[#account_deletes + 1] = key
+    elseif account_keys[key] then
+      account_sets = account_sets or { nil, nil, nil, nil, nil, nil }
+      local count = #account_sets
+      account_sets[count + 1] = key
+      account_sets[count + 2] = account and pack('>I8I8I8', account.waiting, account.running, account.next) or plain_tallies[key]
+    end
+  end
+end
+--@pool/fast/workers.lua:4
+local is_taken, is_notified = {}, {}
+
+local function decode_session(worker, stored)
+  local last, draining, suspects, group, idle, behind = read('>I8BBI2c0I4c0', stored)
+  return { worker = worker, number = last, draining = draining, suspects = suspects, group = group, idle = idle, offer = sub(stored, behind) }
+end
+
+
+local function save_session(session, idle)
+  local group = session.group
+  if session.idle ~= '' then remove(session.idle) end
+  if idle ~= '' then insert(idle) end
+  is_taken[session.worker] = true
+  set('w' .. session.worker,
+    pack('>I8BBI2c0I4c0c0', session.number, session.draining, session.suspects, #group, group, #idle, idle, session.offer))
+end
+
+local function idle_entry(session, running, weight)
+  local load = floor(running * 1000 / max(weight, 1))
+  return pack('>c1I2c0I8I8c8', 'i', #session.group, session.group, load, stamp(), session.worker)
+end
+
+local function serves(served, version)
+  if not served then return false end
+  local _, lowest, highest = read('>I2c0I4I4', served)
+  return lowest <= version and version <= highest
+end
+
+
+local function idle_sessions(class)
+  local queue_prefix, _, kind, version = read('>I2c0BI2c0I4', class)
+  local prefix, found, from = pack('>c1I2c0', 'i', #queue_prefix - 1, sub(queue_prefix, 2)), nil, nil
+  repeat
+    local entries = stored_range(prefix, '2', from)
+    if not entries[1] then break end
+    local one, other = sub(entries[1], -8), sub(entries[#entries], -8)
+    local records = fetch({ 'K' .. one .. kind, 'w' .. one, 'K' .. other .. kind, 'w' .. other })
+    for at = 1, #entries do
+      local worker = at == 1 and one or other
+      local session = not is_taken[worker] and serves(records[2 * at - 1], version) and decode_session(worker, records[2 * at])
+      if session and session.idle ~= '' then
+        if found then return found, session end
+        found = session
+      end
+    end
+    from = entries[2] and entries[2] .. '\000'
+  until not from
+  return found
+end
+
+local function notify(tag, worker)
+  local notice = tag .. worker
+  if not is_notified[notice] then publish(channel_of(worker), notice) end
+  is_notified[notice] = true
+end
+
+
+local function wake(session, standby)
+  if not session then return end
+  save_session(session, '')
+  header.woken = stamp()
+  notify('\001', session.worker)
+  if standby then notify('\002', standby.worker) end
+end
+
+local function has_signals(worker) return stored_range('s' .. worker, '1')[1] end
+
+local function has_own_turns(worker) return stored_range('t\000\009w' .. worker, '1')[1] end
+
+local function turns_of_group(group) return pack('>c1I2c1c0', 't', #group + 1, 'g', group) end
+
+
+local function encode_synced(worker, more, claimed)
+  if header.timekeeper == '\000\000\000\000\000\000\000\000' then header.timekeeper = worker end
+  return pack('>I8I8I8I8I8I8I8BBBI4', header.stamp, 0, header.due, header.members, header.routed, header.done, header.dead,
+    header.timekeeper == worker and 1 or 0, 0, more and 1 or 0, claimed)
+end
+--@pool/forms/script.lua:15
+    if kind == 2 then
+--@pool/fast/push.lua:5
+local function is_listening(channel)
+
+  local is_known, is_allowed = pcall(redis.acl_check_cmd, 'PUBSUB', 'NUMSUB', channel)
+  return is_known and is_allowed and (redis.pcall('PUBSUB', 'NUMSUB', channel)[2] or 0) > 0
+end
+
+local function is_alive(worker)
+  local beat = tonumber(call('ZSCORE', HEARTBEATS, worker))
+  return beat and math.abs(now - beat) <= 1250
+end
+
+
+local function plan_push(session, id, body, shape)
+  if session.offer == '' or header.due <= now or shape.crashes == 0 or #body > 65536 then return false end
+  local worker, channel = session.worker, channel_of(session.worker)
+  local offered_in, capacity, running, weight, pushes = read('>I8I4I4I4I4', session.offer)
+  local _, generation = read('>I8I8I8', header.history)
+  local is_open = this_run > 0 and offered_in == generation and pushes < 64
+  if not is_open or has_signals(worker) or not is_alive(worker) or not is_listening(channel) then return false end
+
+  local order = stamp()
+
+  stamp()
+  header.woken = stamp()
+  local fence = stamp()
+  local head = pack('>BI8I8I8I8c8I8I4I4I4c0', 117, now, order, floor(order / 1000), fence, worker, 0, #body, 1, 0,
+    shape.rest)
+  set('j' .. id, head)
+  insert(pack('>c0I8c0', 'u' .. worker, fence, id))
+  shape.claimed = 1
+
+  session.number, session.offer = session.number + 1, new_offer(header.history, capacity - 1, running + 1, weight, pushes + 1)
+  save_session(session, capacity > 1 and idle_entry(session, running + 1, weight) or '')
+  publish(channel, pack('>Bc8I8I4', 6, worker, session.number, capacity) .. encode_synced(worker, false, 1)
+    .. pack('>I2c0I4c0I4', #id, id, #head, head, #body) .. body .. '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000')
+  return true
+end
 --@pool/fast/add.lua:4
 local function read_adds()
   local ids, bodies, specs, seen, count = {}, {}, {}, {}, 0
@@ -146,100 +476,140 @@ end
 local function has_alias(ids)
   local keys = {}
   for at = 1, #ids do keys[at] = 'A' .. ids[at] end
-  local values = call('HMGET', RECORDS, unpack(keys))
+  local values = fetch(keys)
   for at = 1, #ids do
     if values[at] then return true end
   end
 end
 
 
-local function shape_for(spec, queues, assignment)
-  local _, _, tenant, _, routing = read('>I2c0c4I2c0c7B', spec)
-  if assignment == nil then assignment = call('HGET', RECORDS, 'a' .. tenant) end
-  local group = routing == 0 and (assignment or 'default')
-  local shape = group and new_shape(pack('>c0I2c0I4c0', '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000', #group, group, #spec, spec))
+
+local function load_groups(ids, specs)
+  local keys, positions, groups, has_key = header_keys(), {}, {}, false
+  for at = 1, #ids do keys[OWN_KEYS + at - 1] = 'j' .. ids[at] end
+  for at = 1, #specs do
+    if not positions[specs[at]] then
+      local kind, _, tenant, _, routing = read('>I2c0c4I2c0c7B', specs[at])
+      has_key = has_key or routing ~= 0
+      keys[#keys + 1] = 'a' .. tenant
+      positions[specs[at]] = #keys
+      if not has_key then ask_for_limits(kind, tenant) end
+    end
+  end
+  local stored = load_header(keys)
+  if not stored or has_key or (header.has_aliases == 1 and has_alias(ids)) then return end
+  for at = 1, #ids do
+    if stored[OWN_KEYS + at - 1] then return end
+  end
+  for spec, position in pairs(positions) do groups[spec] = stored[position] or 'default' end
+  return groups
+end
+
+
+local function shape_for(spec, group, queues)
+  local pool = plain_accounts['p'].bounds
+  local shape = new_shape(pack('>c0BI2c0I4c0', '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000', pool and pool.is_stored and 1 or 0, #group, group,
+    #spec, spec))
   if not shape then return end
   local class = pack('>I2c1c0BI2c0c4', #group + 1, 'g', group, 0, #shape.kind, shape.kind, shape.version)
-  local key = pack('>c1c0I2c0', 'r', class, #tenant, tenant)
+  local key = pack('>c1c0I2c0', 'r', class, #shape.tenant, shape.tenant)
   if not queues[key] then
     local size, turn, used, held = read('>I8I8I4B', call('HGET', RECORDS, key) or '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000')
-    if held == 1 then return end
-    queues[key] = { class = class, size = size, turn = turn, used = used }
+    queues[key] = { key = key, class = class, kind = shape.kind, tenant = shape.tenant, size = size, turn = turn, used = used, held = held }
+    queues[#queues + 1] = queues[key]
   end
-  if not ready[class] then ready[#ready + 1], ready[class] = class, true end
   if shape.priority > 0 then insert(pack('>c1Bc0', 'P', shape.priority, shape.kind)) end
-  shape.key, shape.queue = key, queues[key]
+  shape.queue, shape.has_own_id = queues[key], byte(spec, -1) == 255
   return shape
 end
 
-function plan()
+local function may_start(kind, tenant)
+  local kind_key, tenant_key = ask_for_limits(kind, tenant)
+  return load_limits() and not is_pool_blocked() and allowed_starts(plain_accounts[kind_key]) > 0
+    and allowed_starts(plain_accounts[tenant_key]) > 0
+end
+
+
+local function first_tenant(queue)
+  local prefix = 't' .. queue.class
+  local entry = stored_range(prefix, '1')[1]
+  return entry and sub(entry, #prefix + 9) or queue.tenant
+end
+
+local function has_nothing_to_claim(session)
+  return not stored_range('t', '1')[1] or not (stored_range(turns_of_group(session.group), '1')[1] or has_own_turns(session.worker))
+end
+
+local function plan_queueing(id, body, shape)
+  local order, queue = stamp(), shape.queue
+  local rank = order + (255 - shape.priority) * 30000000
+  set('j' .. id, pack('>BI8I8I8I8c8I8I4I4I4c0', 114, rank, order, floor(order / 1000), 0,
+    '\000\000\000\000\000\000\000\000', 0, #body, 0, 0, shape.rest))
+  insert(pack('>c0I8c0', queue.key, rank, id))
+  if queue.size == 0 then
+    queue.turn, queue.used = stamp(), 0
+    insert(pack('>c1c0I8c0', 't', queue.class, queue.turn, queue.tenant))
+  end
+  queue.size = queue.size + 1
+end
+
+
+local function plan_lone_task(id, body, shape)
+  local queue, session, standby = shape.queue, nil, nil
+  if queue.held == 0 then session, standby = idle_sessions(queue.class) end
+  local is_alone = session and queue.size == 0 and has_nothing_to_claim(session)
+  if session and not may_start(queue.kind, is_alone and queue.tenant or first_tenant(queue)) then return false end
+  if is_alone and plan_push(session, id, body, shape) then return true end
+  plan_queueing(id, body, shape)
+  wake(session, standby)
+  return true
+end
+
+
+local function plan_wakes(queues)
+  local is_woken = {}
+  for at = 1, #queues do
+    local queue = queues[at]
+    if queue.held == 0 and not is_woken[queue.class] then
+      local session, standby = idle_sessions(queue.class)
+      if session and not may_start(queue.kind, first_tenant(queue)) then return false end
+      wake(session, standby)
+      is_woken[queue.class] = true
+    end
+  end
+  return true
+end
+
+local function plan_add()
   local ids, bodies, specs = read_adds()
   if not ids or not ids[1] then return end
-  local _, _, first_tenant = read('>I2c0c4I2c0c7B', specs[1])
-  local heads = {}
-  for at = 1, #ids do heads[at] = 'j' .. ids[at] end
-  local stored = call('HMGET', RECORDS, 'H', 'X', '#', '=',
-    'a' .. first_tenant, unpack(heads))
-  if not load_header(unpack(stored, 1, 4)) or (header.has_aliases == 1 and has_alias(ids)) then return end
-  for at = 6, #stored do
-    if stored[at] then return end
-  end
-  local queues, replies = {}, {}
-  local by_spec = { [specs[1]] = shape_for(specs[1], queues, stored[5]) }
-  if not by_spec[specs[1]] then return end
+  local groups = load_groups(ids, specs)
+  if not groups or not load_limits() then return end
+  local queues, by_spec, replies = {}, {}, {}
   for at = 1, #ids do
     local id, body, spec = ids[at], bodies[at], specs[at]
-    local shape = by_spec[spec] or shape_for(spec, queues)
+    local shape = by_spec[spec] or shape_for(spec, groups[spec], queues)
+    by_spec[spec] = shape
     if not shape then return end
-    local order, queue = stamp(), shape.queue
-    local rank = order + (255 - shape.priority) * 30000000
-    set(heads[at], pack('>BI8I8I8I8c8I8I4I4I4c0', 114, rank, order, floor(order / 1000), 0,
-      '\000\000\000\000\000\000\000\000', 0, #body, 0, 0, shape.rest))
-    set('b' .. id, body)
-    insert(pack('>c0I8c0', shape.key, rank, id))
-    local by_own_id = byte(spec, -1) == 255 and own_id_entry(id, shape.tenant)
+    local by_own_id = shape.has_own_id and own_id_entry(id, shape.tenant)
     if by_own_id then insert(by_own_id) end
-    if queue.size == 0 then
-      queue.turn, queue.used = stamp(), 0
-      insert(pack('>c1c0I8c0', 't', queue.class, queue.turn, shape.tenant))
-    end
-    by_spec[spec], shape.added, queue.size = shape, shape.added + 1, queue.size + 1
+    set('b' .. id, body)
+    shape.added = shape.added + 1
+    if ids[2] then plan_queueing(id, body, shape) elseif not plan_lone_task(id, body, shape) then return end
   end
-  for key, queue in pairs(queues) do set(key, pack('>I8I8I4B', queue.size, queue.turn, queue.used, 0)) end
+  if (ids[2] and not plan_wakes(queues)) or not count_shapes() then return end
+  for at = 1, #queues do
+    local queue = queues[at]
+    if queue.size > 0 then set(queue.key, pack('>I8I8I4B', queue.size, queue.turn, queue.used, queue.held)) end
+  end
+  plan_accounts()
   for at = 1, #ARGV - 2 do replies[at] = '\000' end
   return replies
 end
---@pool/modules.lua:11
-  elseif kind == 6 then
---@pool/fast/log.lua:3
-function plan()
-  if not load_header(unpack(call('HMGET', RECORDS, 'H', 'X', '#', '='))) then return end
-  local replies, seen = {}, {}
-  for location = 3, #ARGV do
-    if byte(ARGV[location]) ~= kind then return end
-    local id, claim, part, text = read('>I2c0I8I4c0I4c0', ARGV[location], 2)
-    if part ~= 'l' or seen[id] then return end
-    local head = call('HGET', RECORDS, 'j' .. id)
-    local state, _, order, _, fence, worker, _, _, _, _, behind = read('>BI8I8I8I8c8I8I4I4I4', head)
-    local start, rest = sub(head, 1, behind - 1), sub(head, behind)
-    if state ~= 117 or fence ~= claim or not new_shape(with_parts(rest, '\000')) then return end
-    local key, line = pack('>c1I8I2c0c1', 'q', order, #id, id, part), pack('>I4c0', #text, text)
-    local stored = call('HMGET', RECORDS, 'w' .. worker, key)
-    local log = stored[2] or '\000\000\000\000'
-    if not stored[1] or #log < 4 or #log - 4 + #line > 32768
-      or string.find(log, line, 5, true) then
-      return
-    end
-    set('j' .. id, start .. with_parts(rest, '\001'))
-    set(key, log .. line)
-    insert(key)
-    replies[location - 2], seen[id] = '\000', true
-  end
-  return replies
-end
---@pool/modules.lua:13
-  else
---@pool/fast/sync.lua:4
+--@pool/forms/script.lua:18
+      plan = plan_add
+    else
+--@pool/fast/ends.lua:4
 local function plan_archive(archive, records, count)
   local limit, bytes, workflow_bytes = read('>I8I8I8', archive)
   local shelf_limit = floor(limit / 2)
@@ -261,8 +631,8 @@ local function plan_archive(archive, records, count)
       dropped = dropped + 1
       if not oldest[dropped] then return end
       local _, _, old_stamp, old_size = read('>c1BI8I8', oldest[dropped])
-      removes[#removes + 1] = oldest[dropped]
-      deletes[#deletes + 1] = pack('>c1I8', 'J', old_stamp)
+      remove(oldest[dropped])
+      delete(pack('>c1I8', 'J', old_stamp))
       bytes = max(0, bytes - old_size)
     end
     if bytes > shelf_limit then return end
@@ -271,58 +641,79 @@ local function plan_archive(archive, records, count)
   return true
 end
 
-local function plan_ends(command, at, count, worker, archive)
-  local ids, keys, starts = {}, {}, {}
+
+local function read_ends(command, at, count)
+  local ids, starts = {}, {}
   for index = 1, count do
     local id, _, ending, _, _, lingers, size, behind = read('>I2c0I8BI8I4BI4', command, at)
 
     if ending < 2 or ending > 3 or lingers == 1 or byte(id) == 126 then return end
-    ids[index], keys[index], starts[index], at = id, 'j' .. id, at + 2 + #id, behind + size
+    ids[index], starts[index], at = id, at + 2 + #id, behind + size
   end
-  local has_archive = archive and read('>I8I8I8', archive) > 0
+  return ids, starts
+end
+
+
+local function count_ends(heads, count)
+  for index = 1, count do
+    local rest = sub(heads[index], 62)
+    if byte(rest, 16) == 1 then rest = with_parts(rest, '\000') end
+    local shape = shapes[rest] or new_shape(rest)
+    if not shape or shape.discards > 0 then return false end
+    if shape.ended == 0 then ask_for_limits(shape.kind, shape.tenant) end
+    shape.ended = shape.ended + 1
+  end
+  return load_limits() and count_shapes()
+end
+
+local function plan_ends(command, at, count, worker, archive)
+  local ids, starts = read_ends(command, at, count)
+  if not ids then return end
+  local has_archive, keys = archive and read('>I8I8I8', archive) > 0, {}
+  for index = 1, count do keys[index] = 'j' .. ids[index] end
   for index = 1, has_archive and count or 0 do keys[count + index] = 'b' .. ids[index] end
-  local heads, prefix = call('HMGET', RECORDS, unpack(keys)), 'u' .. worker
+  local heads, prefix, notices = fetch(keys), 'u' .. worker, {}
+  if not count_ends(heads, count) then return end
   for index = 1, count do
     local id, head = ids[index], heads[index]
     local claim, ending, _, failures, _, result = read('>I8BI8I4BI4c0', command, starts[index])
     local state, _, order, since, fence, holder, deadline, size, runs, _, behind = read('>BI8I8I8I8c8I8I4I4I4', head)
     local rest = sub(head, behind)
-    local plain = rest
-    if byte(rest, 16) == 1 then
+    if state ~= 117 or fence ~= claim or holder ~= worker or deadline > 0 then return end
 
-      if stored_range(pack('>c1I8I2c0c1', 'q', order, #id, id, 't'), '1')[1] then return end
-      plain = with_parts(rest, '\000')
-    end
-    local shape = shapes[plain] or new_shape(plain)
-    if not shape or state ~= 117 or fence ~= claim or holder ~= worker or deadline + shape.discards > 0 then return end
+    local has_parts = byte(rest, 16) == 1
+    if has_parts and stored_range(pack('>c1I8I2c0c1', 'q', order, #id, id, 't'), '1')[1] then return end
     if ending == 3 then
       rest = sub(rest, 1, 17) .. '\001' .. sub(rest, 19)
     end
-    if ending == 2 and #result > 0 then set('b' .. id, result) else deletes[#deletes + 1] = 'b' .. id end
+    if ending == 2 and #result > 0 then set('b' .. id, result) else delete('b' .. id) end
     local time = stamp()
     set(keys[index], pack('>BI8I8I8I8c8I8I4I4I4c0', 111, time, order, since, fence, worker, 0, size, runs,
       failures, rest))
     insert(pack('>BI8c0', 111, time, id))
-    removes[#removes + 1], changes[index] = pack('>c0I8c0', prefix, fence, id),
-      pack('>BI2c0', 5, #id, id)
-    shape.ended = shape.ended + 1
+    remove(pack('>c0I8c0', prefix, fence, id))
+    notices[index] = pack('>BI2c0', 5, #id, id)
   end
+  publish(ARGV[1] .. 'e', concat(notices))
   header.done = header.done + count
   return not has_archive or plan_archive(archive, heads, count)
+end
+--@pool/fast/sync.lua:4
+local function turns_for(worker, group)
+
+  local entries = stored_range('t', '2')
+  if not entries[1] then return entries end
+  local prefix = turns_of_group(group)
+  if not entries[2] and sub(entries[1], 1, #prefix) == prefix then return entries end
+  if has_own_turns(worker) then return end
+  entries = stored_range(prefix, '17')
+  return not entries[17] and entries
 end
 
 
 local function served_queues(worker, group)
-  local prefix = pack('>c1I2c1c0', 't', #group + 1, 'g', group)
-
-  local entries = stored_range('t', '2')
-  if not entries[1] then return entries end
-  if entries[2] or sub(entries[1], 1, #prefix) ~= prefix then
-    if stored_range('t\000\009w' .. worker, '1')[1] then return end
-    entries = stored_range(prefix, '17')
-    if entries[17] then return end
-    if not entries[1] then return entries end
-  end
+  local entries = turns_for(worker, group)
+  if not entries or not entries[1] then return entries end
   local queues, keys = {}, {}
   local all, classes = {}, 0
   for at = 1, #entries do
@@ -332,21 +723,34 @@ local function served_queues(worker, group)
     if at == 1 or class ~= all[at - 1].class then classes = classes + 1 end
     if mode ~= 0 or classes > 4 then return end
     local key = pack('>c1c0I2c0', 'r', class, #tenant, tenant)
-    all[at] = { key = key, class = class, tenant = tenant, version = version, turn = turn, entry = entry, size = 0, taken = 0,
+    all[at] = { key = key, class = class, kind = kind, tenant = tenant, version = version, turn = turn, entry = entry, size = 0, taken = 0,
       page = false }
     keys[2 * at - 1], keys[2 * at] = 'K' .. worker .. kind, key
   end
-  local records = call('HMGET', RECORDS, unpack(keys))
+  local records = fetch(keys)
   for at = 1, #all do
-    local queue, served = all[at], records[2 * at - 1]
-    local _, lowest, highest = read('>I2c0I4I4', served or '\000\000\000\000\000\000\000\000\000\000')
-    if served and lowest <= queue.version and queue.version <= highest then
-      local size, turn, _, held = read('>I8I8I4B', records[2 * at])
+    local queue = all[at]
+    if serves(records[2 * at - 1], queue.version) then
+      local size, turn, used, held = read('>I8I8I4B', records[2 * at])
       if size == 0 or held == 1 or turn ~= queue.turn then return end
-      queues[#queues + 1], queue.size = queue, size
+      queues[#queues + 1], queue.size, queue.used = queue, size, used
+      queue.kind_key, queue.tenant_key = ask_for_limits(queue.kind, queue.tenant)
     end
   end
   return queues
+end
+
+
+local function allowances(queues)
+  local allowed = {}
+  if not queues[1] then return allowed end
+  if not load_limits() or is_pool_blocked() then return end
+  for at = 1, #queues do
+    local kind_key, tenant_key = queues[at].kind_key, queues[at].tenant_key
+    allowed[kind_key], allowed[tenant_key] = allowed_starts(plain_accounts[kind_key]), allowed_starts(plain_accounts[tenant_key])
+    if allowed[kind_key] <= 0 or allowed[tenant_key] <= 0 then return end
+  end
+  return allowed
 end
 
 
@@ -370,34 +774,48 @@ local function next_queue(queues, capacity)
 end
 
 
-local function choose_tasks(queues, capacity)
+local function use_turn(queue, queues, allowed)
+  local kind_key, tenant_key = queue.kind_key, queue.tenant_key
+  allowed[kind_key], allowed[tenant_key] = allowed[kind_key] - 1, allowed[tenant_key] - 1
+  local bounds = plain_accounts[tenant_key].bounds
+  for at = 1, #queues do
+    local each = queues[at]
+    if each.size > 0 and (allowed[each.kind_key] == 0 or allowed[each.tenant_key] == 0) then return false end
+    if each.size > 0 and each.tenant_key == tenant_key then
+      each.used, each.is_changed = each.used + 1, true
+      if not bounds or each.used >= bounds.share then each.turn, each.used = stamp(), 0 end
+    end
+  end
+  return true
+end
+
+
+local function choose_tasks(queues, capacity, allowed)
   local ids, fences, count = {}, {}, 0
   local queue = capacity > 0 and next_queue(queues, capacity)
   while queue and count < 24 do
     count, queue.taken, queue.size = count + 1, queue.taken + 1, queue.size - 1
     local entry = queue.page[queue.taken]
-    ids[count], fences[count], removes[#removes + 1] = sub(entry, #queue.key + 9), stamp(), entry
-    for at = 1, #queues do
-      local each = queues[at]
-      if each.size > 0 and each.tenant == queue.tenant then each.turn = stamp() end
-    end
+    ids[count], fences[count] = sub(entry, #queue.key + 9), stamp()
+    remove(entry)
+    if not use_turn(queue, queues, allowed) then return end
     queue = count < capacity and next_queue(queues, capacity)
   end
+  return ids, fences, queue
+end
+
+local function plan_queues(queues)
   for at = 1, #queues do
     local each = queues[at]
-    local entry = each.size > 0 and pack('>c1c0I8c0', 't', each.class, each.turn, each.tenant)
-    if entry ~= each.entry then
-      removes[#removes + 1] = each.entry
-      if entry then
-        set(each.key, pack('>I8I8I4B', each.size, each.turn, 0, 0))
-        insert(entry)
-      else
-        deletes[#deletes + 1] = each.key
-      end
+    if each.size == 0 then
+      remove(each.entry)
+      delete(each.key)
+    elseif each.is_changed then
+      remove(each.entry)
+      insert(pack('>c1c0I8c0', 't', each.class, each.turn, each.tenant))
+      set(each.key, pack('>I8I8I4B', each.size, each.turn, each.used, 0))
     end
-    if entry and ready[#ready] ~= each.class then ready[#ready + 1] = each.class end
   end
-  return ids, fences, queue
 end
 
 
@@ -407,9 +825,9 @@ local function plan_starts(ids, fences, worker)
   for at = 1, #ids do keys[at] = 'j' .. ids[at] end
 
   if #ids == 1 then keys[2] = 'b' .. ids[1] end
-  local heads = call('HMGET', RECORDS, unpack(keys))
+  local stored, heads, body_keys = fetch(keys), {}, {}
   for at = 1, #ids do
-    local id, head, fence = ids[at], heads[at], fences[at]
+    local id, head, fence = ids[at], stored[at], fences[at]
     local state, _, order, since, _, _, deadline, size, runs, failures, behind = read('>BI8I8I8I8c8I8I4I4I4', head)
     local rest = sub(head, behind)
     local shape = shapes[rest] or new_shape(rest)
@@ -418,149 +836,73 @@ local function plan_starts(ids, fences, worker)
       min(runs + 1, 4294967295), failures, rest)
     set(keys[at], head)
     insert(pack('>c0I8c0', prefix, fence, id))
-    heads[at], keys[at], bytes, shape.claimed = head, 'b' .. id, bytes + size, shape.claimed + 1
+    heads[at], body_keys[at], bytes, shape.claimed = head, 'b' .. id, bytes + size, shape.claimed + 1
   end
-  local bodies = #ids == 1 and { heads[2] } or call('HMGET', RECORDS, unpack(keys))
+  local bodies = #ids == 1 and { stored[2] } or call('HMGET', RECORDS, unpack(body_keys))
   for at = 1, #ids do
     local id, head, body = ids[at], heads[at], bodies[at] or ''
     out[2 * at], out[2 * at + 1] = pack('>I2c0I4c0I4', #id, id, #head, head, #body), body
   end
-  return out
+  return count_shapes() and out
 end
 
-function plan()
+
+local function pass_wakes_on(queues)
+  local woken_class
+  for at = 1, #queues do
+    local queue = queues[at]
+    if queue.size > 0 and queue.class ~= woken_class then
+      woken_class = queue.class
+      wake(idle_sessions(woken_class))
+    end
+  end
+end
+
+local function plan_sync()
   local command = ARGV[3]
   local worker, serial, confirmed, _, _, recovers, free, suspects, _, running, weight, _, ends, at =
     read('>c8I8I8I8I8BI4BBI4I4I8I4', command, 2)
-  local stored = not ARGV[4] and recovers == 0
-    and call('HMGET', RECORDS, 'H', 'X', '#', '=', 'w' .. worker,
-      'I')
-  if not stored or not load_header(unpack(stored)) or header.due <= now then return end
-  local last, draining, last_suspects, group, idle = read('>I8BBI2c0I4c0', stored[5])
-  if last < confirmed or serial <= last or draining == 1 or stored_range('s' .. worker, '1')[1] then return end
-  local queues = served_queues(worker, group)
-  if not queues or (ends > 0 and not plan_ends(command, at, ends, worker, stored[6])) then return end
-  local ids, fences, more = choose_tasks(queues, free)
-  local out = plan_starts(ids, fences, worker)
-  if not out then return end
+  if ARGV[4] or recovers == 1 then return end
+  local keys = header_keys()
+  keys[OWN_KEYS] = 'w' .. worker
+  local stored = load_header(keys)
+  if not stored or header.due <= now then return end
+  local session = decode_session(worker, stored[OWN_KEYS])
+  local crossed = crossed_pushes(session.offer, session.number, serial, recovers)
+  serial, free, running = serial + crossed, max(0, free - crossed), running + crossed
+  if session.number < confirmed or serial <= session.number or session.draining == 1 then return end
+  if (ends > 0 and not plan_ends(command, at, ends, worker, stored[ARCHIVE_KEY])) or has_signals(worker) then return end
 
-  if idle ~= '' then removes[#removes + 1], idle = idle, '' end
-  if #ids < free and not more then
-    local load = floor((running + #ids) * 1000 / max(weight, 1))
-    idle, last_suspects = pack('>c1I2c0I8I8c8', 'i', #group, group, load, stamp(), worker), suspects
-    insert(idle)
-  end
-  set('w' .. worker, pack('>I8BBI2c0I4c0', serial, 0, last_suspects, #group, group, #idle, idle))
-  if header.timekeeper == '\000\000\000\000\000\000\000\000' then header.timekeeper = worker end
-  out[1] = '\003' .. pack('>I8I8I8I8I8I8I8BBBI4', header.stamp, 0, header.due, header.members, header.routed, header.done, header.dead,
-    header.timekeeper == worker and 1 or 0, 0, more and 1 or 0, #ids)
+  local queues = served_queues(worker, session.group)
+  local allowed = queues and allowances(queues)
+  if not allowed then return end
+  local ids, fences, more = choose_tasks(queues, free, allowed)
+  local out = ids and plan_starts(ids, fences, worker)
+  if not out then return end
+  plan_queues(queues)
+  plan_accounts()
+
+  local is_idle = #ids < free and not more
+  session.number = serial
+  session.offer = is_idle and takes_pushes(command) and new_offer(header.history, free - #ids, running + #ids, weight, 0) or ''
+  if is_idle then session.suspects = suspects end
+  save_session(session, is_idle and idle_entry(session, running + #ids, weight) or '')
+  out[1] = synced_tag(crossed, worker, serial, free) .. encode_synced(worker, more, #ids)
 
   out[#out + 1] = '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000'
+  pass_wakes_on(queues)
   return { concat(out) }
 end
---@pool/modules.lua:15
-  end
---@pool/fast/apply.lua:4
-local function count_tasks()
-  local names, moves = { nil, nil, nil }, {}
-  for _, shape in pairs(shapes) do
-    for side = 1, shape.added + shape.claimed + shape.ended > 0 and 3 or 0 do
-      local name = side == 1 and 'T' .. shape.kind or side == 2 and 'k' .. shape.kind
-        or 't' .. shape.tenant
-      local move = moves[name]
-      if not move then names[#names + 1] = name end
-      moves[name] = move and {
-        added = move.added + shape.added, claimed = move.claimed + shape.claimed, ended = move.ended + shape.ended,
-      } or shape
+--@pool/forms/script.lua:22
+      plan = plan_sync
     end
   end
-  local stored = names[1] and call('HMGET', ACCOUNTS, unpack(names))
-  local kept, dropped = { nil, nil, nil, nil, nil, nil }, {}
-  for at = 1, #names do
-    local name, value = names[at], stored[at]
-    local move = moves[name]
-    local added, claimed, ended = move.added, move.claimed, move.ended
-    if byte(name) == 84 then
-      if not value or #value < 112 then
-        value = '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000'
-        call('ZADD', INDEX, '0', name)
-      end
-      local queued, running, done, all_added, all_started, all_done, rest = read('>I8I8I8I8I8I8c64', value)
-      value = pack('>I8I8I8I8I8I8c64', max(0, queued + added - claimed), max(0, running - ended) + claimed,
-        done + ended, all_added + added, all_started + claimed, all_done + ended, rest)
-    else
-      local waiting, running, next = read('>I8I8I8', value and #value >= 24 and value or '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000')
-      waiting, running = max(0, waiting + added - claimed), max(0, running - ended) + claimed
-      value = waiting + running + next > 0 and pack('>I8I8I8', waiting, running, next)
-    end
-    if value then kept[#kept + 1], kept[#kept + 2] = name, value else dropped[#dropped + 1] = name end
-  end
-  if kept[1] then call('HSET', ACCOUNTS, unpack(kept)) end
-  if dropped[1] then call('HDEL', ACCOUNTS, unpack(dropped)) end
+  local replies = apply_plan(plan)
+  if replies then return replies end
 end
 
-
-local function idle_session(served, session, version)
-  local _, lowest, highest = read('>I2c0I4I4', served or '\000\000\000\000\000\000\000\000\000\000')
-  if not served or version < lowest or highest < version then return end
-  local last, draining, suspects, group, idle = read('>I8BBI2c0I4c0', session)
-  if idle ~= '' then return pack('>I8BBI2c0I4c0', last, draining, suspects, #group, group, 0, ''), idle end
-end
-
-
-local function wake(class, notified)
-  local queue_prefix, _, kind, version = read('>I2c0BI2c0I4', class)
-  local prefix, found, from = pack('>c1I2c0', 'i', #queue_prefix - 1, sub(queue_prefix, 2)), 0, nil
-  repeat
-    local entries = stored_range(prefix, '2', from)
-    if not entries[1] then return end
-    local workers = { sub(entries[1], -8), sub(entries[#entries], -8) }
-    local records = call('HMGET', RECORDS, 'K' .. workers[1] .. kind, 'w' .. workers[1],
-      'K' .. workers[2] .. kind, 'w' .. workers[2])
-    for at = 1, #entries do
-      local worker = workers[at]
-      local is_read, busy, idle = pcall(idle_session, records[2 * at - 1], records[2 * at], version)
-      if is_read and busy then
-        found = found + 1
-        if found == 1 then
-          call('ZREM', INDEX, idle)
-          set('w' .. worker, busy)
-          header.woken = stamp()
-        end
-        local notice = pack('Bc8', found == 1 and 1 or 2, worker)
-        if not notified[notice] then
-          notified[notice] = true
-          redis.pcall('PUBLISH', ARGV[1] .. string.format('-%08x%08x', read('>I4I4', worker)), notice)
-        end
-        if found == 2 then return end
-      end
-    end
-    from = entries[2] and entries[2] .. '\000'
-  until not from
-end
-
-local is_read, replies = pcall(plan)
-if is_read and replies then
-  local history = next_history(header.history)
-  if removes[1] then call('ZREM', INDEX, unpack(removes)) end
-  if adds[1] then call('ZADD', INDEX, unpack(adds)) end
-  count_tasks()
-  local notified = {}
-  for at = 1, #ready do wake(ready[at], notified) end
-  set('H', pack('>BBBI8I8I8I8I8I8I8c8BI4c0', header.format, 0, header.has_aliases, header.stamp, header.due, header.members, header.routed,
-    header.woken, header.done, header.dead, header.timekeeper, header.passes, #header.cursor, header.cursor))
-  set('#', history)
-  set('=', history)
-  replies[#replies + 1] = history
-  call('HSET', RECORDS, unpack(sets))
-  if deletes[1] then call('HDEL', RECORDS, unpack(deletes)) end
-  if changes[1] then redis.pcall('PUBLISH', ARGV[1] .. 'e', concat(changes)) end
-  return replies
-end
---@pool/modules.lua:17
-end
-
-local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 42=\11 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_tasks=\1 add_update=\11 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 crash=\2 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_run=\2 enter_with_all_retries=\2 flush_counts=\3 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_stopped=\17 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_empty_queue=\25 note_overdraft=\25 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
+--@pool/modules.lua:3
+local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 42=\11 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_tasks=\1 add_update=\11 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 count_start=\3 crash=\2 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_run=\2 enter_with_all_retries=\2 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_archive=\21 has_stopped=\17 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_empty_queue=\25 note_overdraft=\25 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 resumes_under_rate=\3 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 undo_start=\3 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
 
 
 local touched, freed, routes = {}, {}, {}
@@ -603,6 +945,13 @@ local function prefetch(keys)
   for at = 1, #missing do cached[missing[at]] = values[at] end
 end
 
+local function cache_fetched()
+  for list = 1, #fetched, 2 do
+    local keys, values = fetched[list], fetched[list + 1]
+    for at = 1, #keys do cached[keys[at]] = values[at] end
+  end
+end
+
 local function flush_records()
   local sets, drops, count = {}, {}, 0
   for key in pairs(changed) do
@@ -620,7 +969,8 @@ end
 
 local edits, pages = {}, {}
 
-local edited, ANY = {}, 1
+local edited = {}
+local ANY = 1
 
 local UNREAD = ''
 
@@ -735,8 +1085,8 @@ local function delete_listed(key, prefix)
 end
 
 exports[1] = call_with exports[2] = changed exports[3] = get exports[4] = put exports[5] = prefetch exports[6] = flush_records exports[7] = UNREAD exports[8] = flush_index exports[9] = insert exports[10] = remove exports[11] = range exports[12] = first exports[13] = put_listed
-exports[14] = delete_listed
---@pool/modules.lua:30
+exports[14] = delete_listed exports[15] = cache_fetched
+--@pool/modules.lua:14
 end
 do local changed = exports[2] local get = exports[3] local put = exports[4] local flush_records = exports[6] local flush_index = exports[8] local insert = exports[9] local remove = exports[10] local first = exports[12] local put_listed = exports[13] local delete_listed = exports[14] -- luacheck: ignore 211
 --@pool/records.lua:4
@@ -960,6 +1310,9 @@ local function is_shadow(task) return byte(task.id) == 126 end
 local function is_fresh(task) return task.starts == 0 and WAITS[task.state] end
 local function is_between_runs(task) return task.state == 121 or (task.state == 100 and task.starts > 0) end
 
+
+local deferred = {}
+
 local function flush()
   for id, task in pairs(saved) do put('j' .. id, encode_task(task)) end
   for _, each in ipairs(queues) do
@@ -968,8 +1321,7 @@ local function flush()
       put(each.key, each.size > 0 and pack('>I8I8I4B', each.size, each.turn, each.used, each.held))
     end
   end
-
-  if rawget(machine, 'flush_counts') then machine.flush_counts() end
+  for encode in pairs(deferred) do encode() end
   flush_records()
   flush_index()
 end
@@ -980,8 +1332,6 @@ local reserved, notices, changes = {}, {}, {}
 local function new_reply()
   return { signalled = 0, claimed = {}, signals = {}, overdue = {}, schedules = {}, given_up = {} }
 end
-
-synced = new_reply()
 
 local function report(list, item) list[#list + 1] = item end
 
@@ -1018,14 +1368,14 @@ local function note(token, task)
   return '\001' .. name(task.id)
 end
 
-exports[15] = WAITS exports[16] = TIMED exports[17] = RUNS exports[18] = ENDED exports[19] = number exports[20] = name exports[21] = blob exports[22] = fields exports[23] = record exports[24] = set_timer exports[25] = include exports[26] = accounts exports[27] = account exports[28] = extension exports[29] = upgrade
-exports[30] = merged_key exports[31] = class_by exports[32] = parse_class exports[33] = queue exports[34] = spec_of exports[35] = tasks exports[36] = saved exports[37] = decode_task exports[38] = task_by exports[39] = save exports[40] = encode_task exports[41] = queue_of
-exports[42] = line_of exports[43] = unique_of exports[44] = resident_of exports[45] = key_limit_of exports[46] = parts_of exports[47] = entry_of exports[48] = put_part exports[49] = put_body exports[50] = exists exports[51] = watch_deadline exports[52] = is_shadow
-exports[53] = is_fresh exports[54] = is_between_runs exports[55] = flush exports[56] = reserved exports[57] = notices exports[58] = changes exports[59] = new_reply exports[60] = report exports[61] = listed_task exports[62] = claimed exports[63] = repeated
-exports[64] = forget_tokens exports[65] = note
---@pool/modules.lua:31
+exports[16] = WAITS exports[17] = TIMED exports[18] = RUNS exports[19] = ENDED exports[20] = number exports[21] = name exports[22] = blob exports[23] = fields exports[24] = record exports[25] = set_timer exports[26] = include exports[27] = accounts exports[28] = account exports[29] = extension exports[30] = upgrade
+exports[31] = merged_key exports[32] = class_by exports[33] = parse_class exports[34] = queue exports[35] = spec_of exports[36] = tasks exports[37] = saved exports[38] = decode_task exports[39] = task_by exports[40] = save exports[41] = encode_task exports[42] = queue_of
+exports[43] = line_of exports[44] = unique_of exports[45] = resident_of exports[46] = key_limit_of exports[47] = parts_of exports[48] = entry_of exports[49] = put_part exports[50] = put_body exports[51] = exists exports[52] = watch_deadline exports[53] = is_shadow
+exports[54] = is_fresh exports[55] = is_between_runs exports[56] = flush exports[57] = reserved exports[58] = notices exports[59] = changes exports[60] = new_reply exports[61] = report exports[62] = listed_task exports[63] = claimed exports[64] = repeated
+exports[65] = forget_tokens exports[66] = note exports[67] = deferred
+--@pool/modules.lua:15
 end
-do local get = exports[3] local put = exports[4] local insert = exports[9] local remove = exports[10] local range = exports[11] local first = exports[12] local delete_listed = exports[14] local TIMED = exports[16] local ENDED = exports[18] local number = exports[19] local name = exports[20] local fields = exports[22] local record = exports[23] local set_timer = exports[24] local include = exports[25] local extension = exports[28] local tasks = exports[35] local saved = exports[36] local save = exports[39] local queue_of = exports[41] local line_of = exports[42] local resident_of = exports[44] local parts_of = exports[46] local entry_of = exports[47] local is_shadow = exports[52] local changes = exports[58] local report = exports[60] local listed_task = exports[61] -- luacheck: ignore 211
+do local get = exports[3] local put = exports[4] local insert = exports[9] local remove = exports[10] local range = exports[11] local first = exports[12] local delete_listed = exports[14] local TIMED = exports[17] local ENDED = exports[19] local number = exports[20] local name = exports[21] local fields = exports[23] local record = exports[24] local set_timer = exports[25] local include = exports[26] local extension = exports[29] local tasks = exports[36] local saved = exports[37] local save = exports[40] local queue_of = exports[42] local line_of = exports[43] local resident_of = exports[45] local parts_of = exports[47] local entry_of = exports[48] local is_shadow = exports[53] local changes = exports[59] local report = exports[61] local listed_task = exports[62] -- luacheck: ignore 211
 --@pool/states.lua:3
 local function rank_of(task)
   return max(task.order, task.since * 1000 + task.order % 1000) + (255 - task.spec.priority) * 30000000
@@ -1068,7 +1418,7 @@ local function set_state(task, state, at, worker)
     header.dead = max(0, header.dead - 1)
   elseif ENDED[before] then
     header.done = max(0, header.done - 1)
-    machine.unarchive(task)
+    machine.unarchive(task.at, task.id)
   end
   machine.count(task, before, state)
   task.state, task.at, task.worker = state, at, worker or '\000\000\000\000\000\000\000\000'
@@ -1150,6 +1500,9 @@ end
 local function enter(task)
   local state = task.state
   local kept = state == 117 and rank_of(task)
+  if task.starts > 0 and machine.resumes_under_rate(task) then
+    kept = task.order + (255 - task.spec.priority) * 30000000
+  end
   task.since = state == 110 and floor(task.order / 1000) or TIMED[state] and min(task.at, now) or now
   if not has_line(task) then return make_ready(task, kept or rank_of(task)) end
   local key = line_of(task.spec)
@@ -1223,11 +1576,11 @@ local function give_up(task, cause)
   report(synced.given_up, name(task.id))
 end
 
-exports[66] = rank_of exports[67] = turn_of exports[68] = group_of exports[69] = touch exports[70] = shrink_queue exports[71] = set_state exports[72] = route exports[73] = make_ready exports[74] = take_key exports[75] = release_key exports[76] = enter exports[77] = delete_part
-exports[78] = collect exports[79] = finish exports[80] = activate exports[81] = give_up
---@pool/modules.lua:32
+exports[68] = rank_of exports[69] = turn_of exports[70] = group_of exports[71] = touch exports[72] = shrink_queue exports[73] = set_state exports[74] = route exports[75] = make_ready exports[76] = take_key exports[77] = release_key exports[78] = enter exports[79] = delete_part
+exports[80] = collect exports[81] = finish exports[82] = activate exports[83] = give_up
+--@pool/modules.lua:16
 end
-do local get = exports[3] local insert = exports[9] local remove = exports[10] local range = exports[11] local number = exports[19] local name = exports[20] local set_timer = exports[24] local include = exports[25] local account = exports[27] local upgrade = exports[29] local merged_key = exports[30] local parse_class = exports[32] local queue = exports[33] local reserved = exports[56] local listed_task = exports[61] local turn_of = exports[67] local touch = exports[69] local make_ready = exports[73] -- luacheck: ignore 211
+do local get = exports[3] local insert = exports[9] local remove = exports[10] local range = exports[11] local number = exports[20] local name = exports[21] local set_timer = exports[25] local include = exports[26] local account = exports[28] local upgrade = exports[30] local merged_key = exports[31] local parse_class = exports[33] local queue = exports[34] local reserved = exports[57] local listed_task = exports[62] local turn_of = exports[69] local touch = exports[71] local make_ready = exports[75] -- luacheck: ignore 211
 --@pool/control/limits.lua:3
 local function blocked(each)
   if each.paused then return 2251799813685248 end
@@ -1307,16 +1660,17 @@ commands[16] = function(command)
   return '\000'
 end
 
-exports[82] = blocked exports[83] = wait_for_limit exports[84] = release_freed exports[85] = hold
---@pool/modules.lua:33
+exports[84] = blocked exports[85] = wait_for_limit exports[86] = release_freed exports[87] = hold
+--@pool/modules.lua:17
 end
 
 
-exports[86] = call exports[87] = pack exports[88] = read exports[89] = sub exports[90] = byte exports[91] = unpack exports[92] = pcall exports[93] = concat exports[94] = min exports[95] = max exports[96] = floor
-exports[97] = RECORDS exports[98] = ACCOUNTS exports[99] = LIMITS exports[100] = ROUTES exports[101] = INDEX exports[102] = HEARTBEATS exports[103] = now exports[104] = stamp exports[105] = own_id_entry exports[106] = machine exports[107] = commands
+exports[88] = call exports[89] = pack exports[90] = read exports[91] = sub exports[92] = byte exports[93] = unpack exports[94] = pcall exports[95] = concat exports[96] = min exports[97] = max exports[98] = floor
+exports[99] = RECORDS exports[100] = ACCOUNTS exports[101] = LIMITS exports[102] = ROUTES exports[103] = INDEX exports[104] = HEARTBEATS exports[105] = now exports[106] = stamp exports[107] = own_id_entry exports[108] = machine exports[109] = commands
+exports[110] = next_history exports[111] = new_offer exports[112] = takes_pushes exports[113] = crossed_pushes exports[114] = synced_tag
 
 local lazy_modules = {
-function() local get = exports[3] local prefetch = exports[5] local insert = exports[9] local name = exports[20] local blob = exports[21] local account = exports[27] local spec_of = exports[34] local task_by = exports[38] local put_body = exports[49] local exists = exports[50] local watch_deadline = exports[51] local claimed = exports[62] local repeated = exports[63] local group_of = exports[68] local activate = exports[80] local read = exports[88] local sub = exports[89] local stamp = exports[104] local own_id_entry = exports[105] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local prefetch = exports[5] local insert = exports[9] local name = exports[21] local blob = exports[22] local account = exports[28] local spec_of = exports[35] local task_by = exports[39] local put_body = exports[50] local exists = exports[51] local watch_deadline = exports[52] local claimed = exports[63] local repeated = exports[64] local group_of = exports[70] local activate = exports[82] local read = exports[90] local sub = exports[91] local stamp = exports[106] local own_id_entry = exports[107] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/produce/add.lua:4
 function machine.read_names(bytes, at)
   local names, count = {}, nil
@@ -1429,9 +1783,9 @@ function machine.add_tasks(add, is_limited)
 end
 
 commands[2] = function(command) return machine.add_tasks(machine.read_add(command, 2), true) end
---@pool/modules.lua:40
+--@pool/modules.lua:25
 end,
-function() local get = exports[3] local put = exports[4] local insert = exports[9] local range = exports[11] local ENDED = exports[18] local number = exports[19] local name = exports[20] local include = exports[25] local task_by = exports[38] local save = exports[39] local parts_of = exports[46] local put_part = exports[48] local put_body = exports[49] local exists = exports[50] local watch_deadline = exports[51] local is_shadow = exports[52] local is_between_runs = exports[54] local notices = exports[57] local changes = exports[58] local report = exports[60] local claimed = exports[62] local repeated = exports[63] local note = exports[65] local set_state = exports[71] local take_key = exports[74] local release_key = exports[75] local enter = exports[76] local finish = exports[79] local activate = exports[80] local give_up = exports[81] local read = exports[88] local min = exports[94] local max = exports[95] local now = exports[103] local stamp = exports[104] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local insert = exports[9] local range = exports[11] local ENDED = exports[19] local number = exports[20] local name = exports[21] local include = exports[26] local task_by = exports[39] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local put_body = exports[50] local exists = exports[51] local watch_deadline = exports[52] local is_shadow = exports[53] local is_between_runs = exports[55] local notices = exports[58] local changes = exports[59] local report = exports[61] local claimed = exports[63] local repeated = exports[64] local note = exports[66] local set_state = exports[73] local take_key = exports[76] local release_key = exports[77] local enter = exports[78] local finish = exports[81] local activate = exports[82] local give_up = exports[83] local read = exports[90] local min = exports[96] local now = exports[105] local stamp = exports[106] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/ends.lua:3
 function machine.succeed(task, result)
   local body = machine.body_for_archive(task)
@@ -1501,7 +1855,7 @@ function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
   elseif ending == 5 and task.cancelled == 0 then
     set_state(task, 97, at)
   else
-    if ending == 1 then task.starts = max(0, task.starts - 1) end
+    if ending == 1 then machine.undo_start(task) end
     machine.requeue(task, at)
   end
   return '\000'
@@ -1603,9 +1957,9 @@ commands[36] = function(command)
   local fence, behind = read('>I8', command, 2)
   return resume(command, behind, fence)
 end
---@pool/modules.lua:41
+--@pool/modules.lua:26
 end,
-function() local call_with = exports[1] local insert = exports[9] local WAITS = exports[15] local RUNS = exports[17] local name = exports[20] local record = exports[23] local include = exports[25] local accounts = exports[26] local account = exports[27] local key_limit_of = exports[45] local is_shadow = exports[52] local changes = exports[58] local report = exports[60] local call = exports[86] local pack = exports[87] local read = exports[88] local sub = exports[89] local byte = exports[90] local unpack = exports[91] local min = exports[94] local max = exports[95] local ACCOUNTS = exports[98] local now = exports[103] local machine = exports[106] -- luacheck: ignore 211
+function() local call_with = exports[1] local get = exports[3] local insert = exports[9] local WAITS = exports[16] local RUNS = exports[18] local name = exports[21] local record = exports[24] local include = exports[26] local accounts = exports[27] local account = exports[28] local key_limit_of = exports[46] local parts_of = exports[47] local is_shadow = exports[53] local changes = exports[59] local report = exports[61] local deferred = exports[67] local call = exports[88] local pack = exports[89] local read = exports[90] local sub = exports[91] local byte = exports[92] local unpack = exports[93] local min = exports[96] local max = exports[97] local ACCOUNTS = exports[100] local now = exports[105] local machine = exports[108] -- luacheck: ignore 211
 --@pool/counts.lua:4
 local function add_stored(each, stored)
   local waiting, running, next = 0, 0, 0
@@ -1614,85 +1968,7 @@ local function add_stored(each, stored)
 end
 
 
-function machine.set_bounds(each, stored)
-  if not each.next then
-    each.stored = call('HGET', ACCOUNTS, each.name)
-    each.waiting, each.running, each.next = add_stored(each, each.stored)
-  end
-  each.limit, each.bounds = stored, nil
-  if not stored then return end
-  local running, waiting, interval, tolerance, share, paused = record('>I8I8I8I8I4B', stored)
-  each.bounds = {
-    running = running or 2251799813685248, waiting = waiting or 2251799813685248, interval = interval or 0, tolerance = tolerance or 0,
-    share = share or 0, paused = (paused or 1) == 1,
-  }
-end
-
-
-function machine.accounts_of(task)
-  local spec = task.spec
-  spec.accounts = spec.accounts or { account('t' .. spec.tenant), account('k' .. spec.kind) }
-  if task.for_key + task.for_pool == 0 then return spec.accounts end
-  local all = { unpack(spec.accounts) }
-  if task.for_key > 0 then report(all, account(key_limit_of(task))) end
-  if task.for_pool == 1 then report(all, account('p')) end
-  return all
-end
-
-
 local tallies = {}
-
-local function tally(kind, field, change)
-  local changes = tallies[kind]
-  if not changes then
-    changes = { 0, 0, 0, 0, 0, 0 }
-    tallies[kind] = changes
-  end
-  for missing = #changes + 1, field do changes[missing] = 0 end
-  changes[field] = changes[field] + change
-end
-machine.tally = tally
-
-
-local IN_STATE = { [117] = 2, [97] = 2, [111] = 3,
-  [100] = 7, [121] = 8, [112] = 9,
-  [120] = 10,
-  [99] = 11 }
-local INTO_STATE = { [117] = 5, [111] = 6, [120] = 14 }
-
-local function count_state(task, state, change)
-  local spec = task.spec
-  if state ~= 119 then return tally(spec.kind, IN_STATE[state] or 1, change) end
-  local each = account('v' .. name(spec.kind) .. name(task.group) .. pack('>I4', spec.version))
-  each.waiting = each.waiting + change
-  insert(each.name)
-end
-
-function machine.count(task, from, to)
-  if from == 114 and to == 114 then return end
-  if not is_shadow(task) then
-    local kind = task.spec.kind
-    if from == 110 then tally(kind, 4, 1) else count_state(task, from, -1) end
-    if to ~= 110 then count_state(task, to, 1) end
-    if INTO_STATE[to] then tally(kind, INTO_STATE[to], 1) end
-  end
-  local waiting, running = (WAITS[to] or 0) - (WAITS[from] or 0), (RUNS[to] or 0) - (RUNS[from] or 0)
-  if waiting == 0 and running == 0 then return end
-  local all = machine.accounts_of(task)
-  for at = 1, #all do
-    local each = all[at]
-    local bounds = each.bounds
-    if bounds then
-      if running < 0 and each.running >= bounds.running then include(freed, each.name) end
-      if waiting > 0 and each.waiting == bounds.waiting then machine.note_overdraft(each.name) end
-      if each.waiting + waiting <= 0 and byte(each.limit, -1) == 255 then
-        machine.note_empty_queue(each.name, running < 0 or bounds.interval > 1)
-      end
-      if from == 114 and running > 0 and bounds.interval > 0 then each.next = max(each.next, now * 1000) + bounds.interval end
-    end
-    each.waiting, each.running = each.waiting + waiting, each.running + running
-  end
-end
 
 local function changed_tally(key, changes, stored)
   if not stored or #stored < 112 then
@@ -1712,7 +1988,7 @@ local function encode_account(waiting, running, next)
   return waiting + running + next > 0 and pack('>I8I8I8', waiting, running, next)
 end
 
-function machine.flush_counts()
+local function flush_counts()
   local unread, sets, drops, count = {}, {}, {}, 0
   local function write(key, value)
     if value then sets[count + 1], sets[count + 2], count = key, value, count + 2 else report(drops, key) end
@@ -1740,9 +2016,129 @@ function machine.flush_counts()
   call_with('HSET', ACCOUNTS, sets)
   call_with('HDEL', ACCOUNTS, drops)
 end
---@pool/modules.lua:42
+
+
+function machine.set_bounds(each, stored)
+  if not each.next then
+    deferred[flush_counts] = true
+    each.stored = call('HGET', ACCOUNTS, each.name)
+    each.waiting, each.running, each.next = add_stored(each, each.stored)
+  end
+  each.limit, each.bounds = stored, nil
+  if not stored then return end
+  local running, waiting, interval, tolerance, share, paused = record('>I8I8I8I8I4B', stored)
+  each.bounds = {
+    running = running or 2251799813685248, waiting = waiting or 2251799813685248, interval = interval or 0, tolerance = tolerance or 0,
+    share = share or 0, paused = (paused or 1) == 1,
+  }
+end
+
+
+function machine.accounts_of(task)
+  local spec = task.spec
+  spec.accounts = spec.accounts or { account('t' .. spec.tenant), account('k' .. spec.kind) }
+  if task.for_key + task.for_pool == 0 then return spec.accounts end
+  local all = { unpack(spec.accounts) }
+  if task.for_key > 0 then report(all, account(key_limit_of(task))) end
+  if task.for_pool == 1 then report(all, account('p')) end
+  return all
+end
+
+local function tally(kind, field, change)
+  local changes = tallies[kind]
+  if not changes then
+    changes = { 0, 0, 0, 0, 0, 0 }
+    tallies[kind], deferred[flush_counts] = changes, true
+  end
+  for missing = #changes + 1, field do changes[missing] = 0 end
+  changes[field] = changes[field] + change
+end
+machine.tally = tally
+
+
+local IN_STATE = { [117] = 2, [97] = 2, [111] = 3,
+  [100] = 7, [121] = 8, [112] = 9,
+  [120] = 10,
+  [99] = 11 }
+local INTO_STATE = { [117] = 5, [111] = 6, [120] = 14 }
+
+local function count_state(task, state, change)
+  local spec = task.spec
+  if state ~= 119 then return tally(spec.kind, IN_STATE[state] or 1, change) end
+  local each = account('v' .. name(spec.kind) .. name(task.group) .. pack('>I4', spec.version))
+  each.waiting = each.waiting + change
+  insert(each.name)
+end
+
+function machine.count(task, from, to)
+  if from == 114 and to == 114 then return end
+  deferred[flush_counts] = true
+  if not is_shadow(task) then
+    local kind = task.spec.kind
+    if from == 110 then tally(kind, 4, 1) else count_state(task, from, -1) end
+    if to ~= 110 then count_state(task, to, 1) end
+    if INTO_STATE[to] then tally(kind, INTO_STATE[to], 1) end
+  end
+  local waiting, running = (WAITS[to] or 0) - (WAITS[from] or 0), (RUNS[to] or 0) - (RUNS[from] or 0)
+  if waiting == 0 and running == 0 then return end
+  local all = machine.accounts_of(task)
+  for at = 1, #all do
+    local each = all[at]
+    local bounds = each.bounds
+    if bounds then
+      if running < 0 and each.running >= bounds.running then include(freed, each.name) end
+      if waiting > 0 and each.waiting == bounds.waiting then machine.note_overdraft(each.name) end
+      if each.waiting + waiting <= 0 and byte(each.limit, -1) == 255 then
+        machine.note_empty_queue(each.name, running < 0 or bounds.interval > 1)
+      end
+    end
+    each.waiting, each.running = each.waiting + waiting, each.running + running
+  end
+end
+
+
+local function rates_of(task)
+  local all, rates = machine.accounts_of(task), nil
+  for at = 1, #all do
+    local bounds = all[at].bounds
+    if bounds and bounds.interval > 0 then
+      rates = rates or {}
+      rates[#rates + 1] = all[at]
+    end
+  end
+  return rates
+end
+
+local function resumes_workflow(task)
+  return task.starts > 0 and task.has_parts == 1 and get(parts_of(task) .. 'tc') == 'workflow'
+end
+
+function machine.resumes_under_rate(task) return rates_of(task) and resumes_workflow(task) end
+
+function machine.count_start(task)
+  local rates = rates_of(task)
+  for at = 1, rates and not resumes_workflow(task) and #rates or 0 do
+    local each = rates[at]
+    each.next = max(each.next, now * 1000) + each.bounds.interval
+  end
+  task.starts = min(task.starts + 1, 4294967295)
+end
+
+function machine.undo_start(task)
+  task.starts = max(0, task.starts - 1)
+  local rates = rates_of(task)
+  for at = 1, rates and not resumes_workflow(task) and #rates or 0 do
+    local each = rates[at]
+    local earlier = max(0, each.next - each.bounds.interval)
+    if earlier <= task.at * 1000 + each.bounds.tolerance then
+      each.next = earlier
+      include(freed, each.name)
+    end
+  end
+end
+--@pool/modules.lua:27
 end,
-function() local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local first = exports[12] local account = exports[27] local queue = exports[33] local turn_of = exports[67] local blocked = exports[82] local hold = exports[85] local byte = exports[90] local stamp = exports[104] local machine = exports[106] -- luacheck: ignore 211
+function() local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local first = exports[12] local account = exports[28] local queue = exports[34] local turn_of = exports[69] local blocked = exports[84] local hold = exports[87] local byte = exports[92] local stamp = exports[106] local machine = exports[108] -- luacheck: ignore 211
 --@pool/worker/turns.lua:3
 local function blocking(class)
   if account('p').paused then return 'p', 2251799813685248 end
@@ -1792,13 +2188,14 @@ function machine.use_turn(class, tenant)
   each.turn, each.used = stamp(), 0
   insert(turn_of(each), class.turns, true)
 end
---@pool/modules.lua:43
+--@pool/modules.lua:28
 end,
-function() local call_with = exports[1] local get = exports[3] local put = exports[4] local prefetch = exports[5] local insert = exports[9] local remove = exports[10] local range = exports[11] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[19] local name = exports[20] local record = exports[23] local set_timer = exports[24] local include = exports[25] local extension = exports[28] local tasks = exports[35] local encode_task = exports[40] local notices = exports[57] local new_reply = exports[59] local report = exports[60] local listed_task = exports[61] local call = exports[86] local pack = exports[87] local read = exports[88] local sub = exports[89] local unpack = exports[91] local pcall = exports[92] local concat = exports[93] local max = exports[95] local floor = exports[96] local ROUTES = exports[100] local HEARTBEATS = exports[102] local now = exports[103] local stamp = exports[104] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local call_with = exports[1] local get = exports[3] local put = exports[4] local prefetch = exports[5] local insert = exports[9] local remove = exports[10] local range = exports[11] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[20] local name = exports[21] local record = exports[24] local set_timer = exports[25] local include = exports[26] local extension = exports[29] local tasks = exports[36] local encode_task = exports[41] local notices = exports[58] local new_reply = exports[60] local report = exports[61] local listed_task = exports[62] local call = exports[88] local pack = exports[89] local read = exports[90] local sub = exports[91] local unpack = exports[93] local pcall = exports[94] local concat = exports[95] local max = exports[97] local floor = exports[98] local ROUTES = exports[102] local HEARTBEATS = exports[104] local now = exports[105] local stamp = exports[106] local machine = exports[108] local commands = exports[109] local next_history = exports[110] local new_offer = exports[111] local takes_pushes = exports[112] local crossed_pushes = exports[113] local synced_tag = exports[114] -- luacheck: ignore 211
 --@pool/worker/membership.lua:3
 local function session_of(worker)
-  local last, draining, suspects, group, idle = record('>I8BBI2c0I4c0', get('w' .. worker))
-  return last and { number = last, draining = draining, suspects = suspects, group = group, idle = idle }
+  local stored = get('w' .. worker)
+  local last, draining, suspects, group, idle, behind = record('>I8BBI2c0I4c0', stored)
+  return last and { number = last, draining = draining, suspects = suspects, group = group, idle = idle, offer = sub(stored, behind) }
 end
 
 
@@ -1807,7 +2204,8 @@ local first_idle = {}
 local function save_session(worker, session)
   if next(first_idle) then first_idle = {} end
   local group, idle = session.group, session.idle
-  put('w' .. worker, pack('>I8BBI2c0I4c0', session.number, session.draining, session.suspects, #group, group, #idle, idle))
+  put('w' .. worker,
+    pack('>I8BBI2c0I4c0c0', session.number, session.draining, session.suspects, #group, group, #idle, idle, session.offer))
 end
 
 local function set_busy(worker, session)
@@ -1890,7 +2288,7 @@ end
 commands[12] = function(command)
   local worker, member = sub(command, 2, 9), sub(command, 10)
   if session_of(worker) then return '\000' end
-  save_session(worker, { number = 0, draining = 0, suspects = 0, group = read('>I2c0', member), idle = '' })
+  save_session(worker, { number = 0, draining = 0, suspects = 0, group = read('>I2c0', member), idle = '', offer = '' })
   put_listed('M' .. worker, member)
   machine.each_kind(member, function(kind, served) put('K' .. worker .. kind, served) end)
   call('ZADD', HEARTBEATS, ARGV[2], worker)
@@ -1947,6 +2345,7 @@ local function end_runs(command, at, count)
     local each = { read('>I2c0I8BI8I4BI4c0', command, at) }
     ends[index], keys[index], at = each, 'j' .. each[1], each[#each]
   end
+  for index = 1, count > 0 and machine.has_archive() and count or 0 do keys[count + index] = 'b' .. ends[index][1] end
   prefetch(keys)
   for index = 1, count do
     local fence, lingers = ends[index][2], ends[index][6]
@@ -1978,9 +2377,9 @@ local function read_signals(worker, signalled)
   synced.more = synced.more or #signals == 96
 end
 
-local function encode_synced(keeps_time, draining)
+local function encode_synced(tag, keeps_time, draining)
   local reply, keys = synced, {}
-  local out = { '\003' .. pack('>I8I8I8I8I8I8I8BBBI4', header.stamp, reply.signalled, header.due, header.members, header.routed,
+  local out = { tag .. pack('>I8I8I8I8I8I8I8BBBI4', header.stamp, reply.signalled, header.due, header.members, header.routed,
     header.done, header.dead, keeps_time and 1 or 0, draining, reply.more and 1 or 0, #reply.claimed) }
   for at, task in ipairs(reply.claimed) do keys[at] = 'b' .. task.id end
   prefetch(keys)
@@ -2000,8 +2399,10 @@ commands[3] = function(command)
     read('>c8I8I8I8I8BI4BBI4I4I8I4', command, 2)
   local session = session_of(worker)
   if not session or session.number < confirmed then return '\005' end
+  local crossed = crossed_pushes(session.offer, session.number, serial, recovers)
+  serial, free, running = serial + crossed, max(0, free - crossed), running + crossed
   if serial <= session.number then return '\006' end
-  session.number = serial
+  session.number, session.offer = serial, ''
   set_busy(worker, session)
   end_runs(command, at, ends)
   if session.draining == 0 then
@@ -2013,7 +2414,9 @@ commands[3] = function(command)
   if recovers == 1 then recover(worker, seen) end
   machine.claim(worker, profile, session, capacity)
   if capacity.tasks > 0 and not synced.more then
-    local load = floor((running + free - capacity.tasks) * 1000 / max(weight, 1))
+    running = running + free - capacity.tasks
+    if takes_pushes(command) then session.offer = new_offer(next_history(get('#')), capacity.tasks, running, weight, 0) end
+    local load = floor(running * 1000 / max(weight, 1))
     session.idle, session.suspects =
       'i' .. name(session.group) .. pack('>I8I8', load, stamp()) .. worker, capacity.suspects
     insert(session.idle)
@@ -2022,11 +2425,11 @@ commands[3] = function(command)
   local may_unmerge = extension.epoch > 0 and floor(extension.epoch / 1000) + 60000 <= now
   if may_unmerge and #synced.claimed == 0 and not range('r', '1')[1] then machine.unmerge() end
   read_signals(worker, signalled)
-  return encode_synced(header.timekeeper == worker, session.draining)
+  return encode_synced(synced_tag(crossed, worker, serial, free), header.timekeeper == worker, session.draining)
 end
---@pool/modules.lua:44
+--@pool/modules.lua:29
 end,
-function() local remove = exports[10] local range = exports[11] local first = exports[12] local name = exports[20] local include = exports[25] local account = exports[27] local extension = exports[28] local class_by = exports[31] local parse_class = exports[32] local queue = exports[33] local key_limit_of = exports[45] local reserved = exports[56] local report = exports[60] local listed_task = exports[61] local shrink_queue = exports[70] local set_state = exports[71] local route = exports[72] local make_ready = exports[73] local finish = exports[79] local blocked = exports[82] local wait_for_limit = exports[83] local release_freed = exports[84] local pack = exports[87] local min = exports[94] local now = exports[103] local stamp = exports[104] local machine = exports[106] -- luacheck: ignore 211
+function() local remove = exports[10] local range = exports[11] local first = exports[12] local name = exports[21] local include = exports[26] local account = exports[28] local extension = exports[29] local class_by = exports[32] local parse_class = exports[33] local queue = exports[34] local key_limit_of = exports[46] local reserved = exports[57] local report = exports[61] local listed_task = exports[62] local shrink_queue = exports[72] local set_state = exports[73] local route = exports[74] local make_ready = exports[75] local finish = exports[81] local blocked = exports[84] local wait_for_limit = exports[85] local release_freed = exports[86] local pack = exports[89] local min = exports[96] local now = exports[105] local stamp = exports[106] local machine = exports[108] -- luacheck: ignore 211
 --@pool/worker/claim.lua:3
 local function single_classes(worker, group)
   local found = {}
@@ -2137,7 +2540,8 @@ local function start(task, worker)
     set_state(task, 107, task.at)
     return wait_for_limit(key_limit_of(task), time)
   end
-  task.fence, task.starts = stamp(), min(task.starts + 1, 4294967295)
+  task.fence = stamp()
+  machine.count_start(task)
   set_state(task, 117, now, worker)
   report(synced.claimed, task)
   return task.size
@@ -2184,9 +2588,9 @@ function machine.claim(worker, profile, session, capacity)
     end
   end
 end
---@pool/modules.lua:45
+--@pool/modules.lua:30
 end,
-function() local get = exports[3] local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local first = exports[12] local number = exports[19] local record = exports[23] local include = exports[25] local account = exports[27] local merged_key = exports[30] local class_by = exports[31] local parse_class = exports[32] local queue = exports[33] local report = exports[60] local turn_of = exports[67] local blocked = exports[82] local hold = exports[85] local pack = exports[87] local read = exports[88] local sub = exports[89] local stamp = exports[104] local machine = exports[106] -- luacheck: ignore 211
+function() local get = exports[3] local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local first = exports[12] local number = exports[20] local record = exports[24] local include = exports[26] local account = exports[28] local merged_key = exports[31] local class_by = exports[32] local parse_class = exports[33] local queue = exports[34] local report = exports[61] local turn_of = exports[69] local blocked = exports[84] local hold = exports[87] local pack = exports[89] local read = exports[90] local sub = exports[91] local stamp = exports[106] local machine = exports[108] -- luacheck: ignore 211
 --@pool/worker/fronts.lua:4
 local by_number, covers = {}, {}
 
@@ -2311,9 +2715,9 @@ function machine.resume_next(merged)
   machine.resume_queue(merged, class_by(class))
   return true
 end
---@pool/modules.lua:46
+--@pool/modules.lua:31
 end,
-function() local get = exports[3] local UNREAD = exports[7] local range = exports[11] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[19] local name = exports[20] local record = exports[23] local set_timer = exports[24] local include = exports[25] local extension = exports[28] local merged_key = exports[30] local parse_class = exports[32] local notices = exports[57] local report = exports[60] local pack = exports[87] local read = exports[88] local sub = exports[89] local pcall = exports[92] local concat = exports[93] local now = exports[103] local stamp = exports[104] local machine = exports[106] -- luacheck: ignore 211
+function() local get = exports[3] local UNREAD = exports[7] local range = exports[11] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[20] local name = exports[21] local record = exports[24] local set_timer = exports[25] local include = exports[26] local extension = exports[29] local merged_key = exports[31] local parse_class = exports[33] local notices = exports[58] local report = exports[61] local pack = exports[89] local read = exports[90] local sub = exports[91] local pcall = exports[94] local concat = exports[95] local now = exports[105] local stamp = exports[106] local machine = exports[108] -- luacheck: ignore 211
 --@pool/worker/merge.lua:3
 local function seat_key(worker) return merged_key(0, 'w') .. worker end
 local function profile_key(profile) return merged_key(0, 'p') .. number(profile) end
@@ -2441,9 +2845,9 @@ function machine.merged_classes(worker, group, given_profile)
   put_listed(seat_key(worker), pack('>I4I4I8B', own, shared, profile, is_filled and 1 or 0), UNREAD)
   return is_filled and both
 end
---@pool/modules.lua:47
+--@pool/modules.lua:32
 end,
-function() local get = exports[3] local put = exports[4] local remove = exports[10] local range = exports[11] local first = exports[12] local RUNS = exports[17] local ENDED = exports[18] local name = exports[20] local record = exports[23] local set_timer = exports[24] local include = exports[25] local parse_class = exports[32] local task_by = exports[38] local report = exports[60] local listed_task = exports[61] local set_state = exports[71] local route = exports[72] local make_ready = exports[73] local enter = exports[76] local collect = exports[78] local finish = exports[79] local read = exports[88] local sub = exports[89] local byte = exports[90] local min = exports[94] local now = exports[103] local machine = exports[106] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local remove = exports[10] local range = exports[11] local first = exports[12] local RUNS = exports[18] local ENDED = exports[19] local name = exports[21] local record = exports[24] local set_timer = exports[25] local include = exports[26] local parse_class = exports[33] local task_by = exports[39] local report = exports[61] local listed_task = exports[62] local set_state = exports[73] local route = exports[74] local make_ready = exports[75] local enter = exports[78] local collect = exports[80] local finish = exports[81] local read = exports[90] local sub = exports[91] local byte = exports[92] local min = exports[96] local now = exports[105] local machine = exports[108] -- luacheck: ignore 211
 --@pool/timers.lua:3
 function machine.reroute()
   if header.passes == 0 then return end
@@ -2525,9 +2929,9 @@ function machine.run_timers()
   header.due = min(first('z') or 2251799813685248, 2251799813685248)
   for _, prefix in ipairs(states) do header.due = min(header.due, first(prefix) or 2251799813685248) end
 end
---@pool/modules.lua:48
+--@pool/modules.lua:33
 end,
-function() local get = exports[3] local blob = exports[21] local fields = exports[22] local parts_of = exports[46] local put_part = exports[48] local pack = exports[87] local read = exports[88] local sub = exports[89] local pcall = exports[92] local min = exports[94] local now = exports[103] local machine = exports[106] -- luacheck: ignore 211
+function() local get = exports[3] local blob = exports[22] local fields = exports[23] local parts_of = exports[47] local put_part = exports[49] local pack = exports[89] local read = exports[90] local sub = exports[91] local pcall = exports[94] local min = exports[96] local now = exports[105] local machine = exports[108] -- luacheck: ignore 211
 --@pool/inspect/attempts.lua:4
 local function append_failure(stored, failure)
   local count, all, at = read('>I4', stored) + 1, stored .. failure, 5
@@ -2561,9 +2965,9 @@ function machine.append_log(stored, text)
   end
   return pack('>I4', dropped) .. sub(all, at)
 end
---@pool/modules.lua:49
+--@pool/modules.lua:34
 end,
-function() local get = exports[3] local prefetch = exports[5] local remove = exports[10] local delete_listed = exports[14] local ENDED = exports[18] local number = exports[19] local blob = exports[21] local record = exports[23] local upgrade = exports[29] local task_by = exports[38] local save = exports[39] local parts_of = exports[46] local put_part = exports[48] local put_body = exports[49] local claimed = exports[62] local repeated = exports[63] local note = exports[65] local set_state = exports[71] local release_key = exports[75] local enter = exports[76] local delete_part = exports[77] local collect = exports[78] local pack = exports[87] local read = exports[88] local sub = exports[89] local byte = exports[90] local unpack = exports[91] local min = exports[94] local max = exports[95] local now = exports[103] local stamp = exports[104] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local prefetch = exports[5] local remove = exports[10] local delete_listed = exports[14] local ENDED = exports[19] local number = exports[20] local blob = exports[22] local record = exports[24] local upgrade = exports[30] local task_by = exports[39] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local put_body = exports[50] local claimed = exports[63] local repeated = exports[64] local note = exports[66] local set_state = exports[73] local release_key = exports[77] local enter = exports[78] local delete_part = exports[79] local collect = exports[80] local pack = exports[89] local read = exports[90] local sub = exports[91] local byte = exports[92] local unpack = exports[93] local min = exports[96] local max = exports[97] local now = exports[105] local stamp = exports[106] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/durable/checkpoints.lua:3
 local function new_checkpoint(kind, state, order, began, ended, due, failures, cause, child, error, among, value)
   return kind and {
@@ -2778,9 +3182,9 @@ function machine.forget(task, title)
     put_summary(task, summary)
   end
 end
---@pool/modules.lua:50
+--@pool/modules.lua:35
 end,
-function() local get = exports[3] local insert = exports[9] local remove = exports[10] local range = exports[11] local delete_listed = exports[14] local ENDED = exports[18] local number = exports[19] local name = exports[20] local set_timer = exports[24] local upgrade = exports[29] local task_by = exports[38] local save = exports[39] local parts_of = exports[46] local put_part = exports[48] local pack = exports[87] local read = exports[88] local sub = exports[89] local byte = exports[90] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local insert = exports[9] local remove = exports[10] local range = exports[11] local delete_listed = exports[14] local ENDED = exports[19] local number = exports[20] local name = exports[21] local set_timer = exports[25] local upgrade = exports[30] local task_by = exports[39] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local pack = exports[89] local read = exports[90] local sub = exports[91] local byte = exports[92] local now = exports[105] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/durable/children.lua:3
 local function take_outcome(checkpoint, child)
   if child.state == 111 then
@@ -2876,9 +3280,9 @@ function machine.cancel_orphan(subject)
   end
   if #links == 24 then set_timer(now, 'O' .. subject) else machine.cancel(child.id) end
 end
---@pool/modules.lua:51
+--@pool/modules.lua:36
 end,
-function() local get = exports[3] local put = exports[4] local remove = exports[10] local put_listed = exports[13] local ENDED = exports[18] local number = exports[19] local name = exports[20] local record = exports[23] local set_timer = exports[24] local spec_of = exports[34] local task_by = exports[38] local unique_of = exports[43] local resident_of = exports[44] local parts_of = exports[46] local put_body = exports[49] local watch_deadline = exports[51] local is_fresh = exports[53] local is_between_runs = exports[54] local note = exports[65] local set_state = exports[71] local release_key = exports[75] local collect = exports[78] local finish = exports[79] local pack = exports[87] local sub = exports[89] local min = exports[94] local floor = exports[96] local now = exports[103] local machine = exports[106] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local remove = exports[10] local put_listed = exports[13] local ENDED = exports[19] local number = exports[20] local name = exports[21] local record = exports[24] local set_timer = exports[25] local spec_of = exports[35] local task_by = exports[39] local unique_of = exports[44] local resident_of = exports[45] local parts_of = exports[47] local put_body = exports[50] local watch_deadline = exports[52] local is_fresh = exports[54] local is_between_runs = exports[55] local note = exports[66] local set_state = exports[73] local release_key = exports[77] local collect = exports[80] local finish = exports[81] local pack = exports[89] local sub = exports[91] local min = exports[96] local floor = exports[98] local now = exports[105] local machine = exports[108] -- luacheck: ignore 211
 --@pool/produce/names.lua:4
 local function bound_name(spec)
   local suffix = '\000' .. spec.kind
@@ -2980,9 +3384,9 @@ function machine.replace(add, template, holder)
   machine.follow(task, add.after, due)
   return reply
 end
---@pool/modules.lua:52
+--@pool/modules.lua:37
 end,
-function() local get = exports[3] local put = exports[4] local insert = exports[9] local remove = exports[10] local range = exports[11] local ENDED = exports[18] local number = exports[19] local name = exports[20] local record = exports[23] local upgrade = exports[29] local task_by = exports[38] local save = exports[39] local put_part = exports[48] local set_state = exports[71] local finish = exports[79] local activate = exports[80] local pack = exports[87] local read = exports[88] local sub = exports[89] local max = exports[95] local machine = exports[106] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local insert = exports[9] local remove = exports[10] local range = exports[11] local ENDED = exports[19] local number = exports[20] local name = exports[21] local record = exports[24] local upgrade = exports[30] local task_by = exports[39] local save = exports[40] local put_part = exports[49] local set_state = exports[73] local finish = exports[81] local activate = exports[82] local pack = exports[89] local read = exports[90] local sub = exports[91] local max = exports[97] local machine = exports[108] -- luacheck: ignore 211
 --@pool/produce/followers.lua:3
 local function unblock(task, due)
   if task.pending > 0 then set_state(task, 98, due) else activate(task, due, 100) end
@@ -3074,9 +3478,9 @@ function machine.release_result(key)
   put(shared .. '\000', holders > 1 and number(holders - 1))
   if holders <= 1 then put(shared, false) end
 end
---@pool/modules.lua:53
+--@pool/modules.lua:38
 end,
-function() local get = exports[3] local put = exports[4] local prefetch = exports[5] local insert = exports[9] local remove = exports[10] local range = exports[11] local first = exports[12] local ENDED = exports[18] local number = exports[19] local name = exports[20] local fields = exports[22] local record = exports[23] local task_by = exports[38] local unique_of = exports[43] local parts_of = exports[46] local report = exports[60] local listed_task = exports[61] local forget_tokens = exports[64] local set_state = exports[71] local collect = exports[78] local pack = exports[87] local read = exports[88] local sub = exports[89] local byte = exports[90] local unpack = exports[91] local pcall = exports[92] local concat = exports[93] local min = exports[94] local max = exports[95] local floor = exports[96] local now = exports[103] local own_id_entry = exports[105] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local prefetch = exports[5] local insert = exports[9] local remove = exports[10] local range = exports[11] local first = exports[12] local ENDED = exports[19] local number = exports[20] local name = exports[21] local fields = exports[23] local record = exports[24] local tasks = exports[36] local decode_task = exports[38] local task_by = exports[39] local unique_of = exports[44] local parts_of = exports[47] local report = exports[61] local listed_task = exports[62] local forget_tokens = exports[65] local deferred = exports[67] local set_state = exports[73] local collect = exports[80] local pack = exports[89] local read = exports[90] local sub = exports[91] local byte = exports[92] local pcall = exports[94] local concat = exports[95] local min = exports[96] local max = exports[97] local floor = exports[98] local now = exports[105] local own_id_entry = exports[107] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/retention.lua:3
 local FINAL = { 'c', 'x', 'o' }
 
@@ -3110,9 +3514,11 @@ local function ended_task(state, entry)
   return task
 end
 
-local function prefetch_heads(entries, count)
+
+local function prefetch_ended(entries, count, from, archived)
   local keys = {}
-  for at = 1, count do keys[at] = 'j' .. sub(entries[at], 10) end
+  for at = 1, count do keys[at] = 'j' .. sub(entries[at], from + 8) end
+  for at = 1, archived and count or 0 do keys[count + at] = 'J' .. sub(entries[at], from, from + 8 - 1) end
   prefetch(keys)
 end
 
@@ -3122,22 +3528,40 @@ local function shelf_of(task)
     #spec.kind, spec.kind, #spec.tenant, spec.tenant)
 end
 
+
+local shelf_sizes, resized_shelves = {}, {}
+
 local function size_of(shelf)
-  local stored = get(shelf)
-  return stored and #stored >= 8 and read('>I8', stored) or 0
+  if not shelf_sizes[shelf] then
+    local stored = get(shelf)
+    shelf_sizes[shelf] = stored and #stored >= 8 and read('>I8', stored) or 0
+  end
+  return shelf_sizes[shelf]
+end
+
+local function save_shelves()
+  for shelf in pairs(resized_shelves) do put(shelf, shelf_sizes[shelf] > 0 and number(shelf_sizes[shelf])) end
 end
 
 local function resize_shelf(shelf, change)
-  local size = size_of(shelf) + change
-  put(shelf, size > 0 and number(size))
+  shelf_sizes[shelf] = max(0, size_of(shelf) + change)
+  resized_shelves[shelf], deferred[save_shelves] = true, true
+end
+
+local function is_shelved(state, ended)
+  local last = get('F' .. state)
+  return last and #last >= 9 and ended <= read('>I8', last, 2)
+end
+
+local function take_from_shelf(shelf, entry)
+  remove(entry, shelf)
+  resize_shelf(shelf, -1)
 end
 
 function machine.unshelve(task)
-  local last = get('F' .. string.char(task.state))
-  if not last or #last < 9 or task.at > read('>I8', last, 2) then return end
+  if not is_shelved(string.char(task.state), task.at) then return end
   local shelf = shelf_of(task)
-  remove(pack('>c0I8c0', shelf, task.at, task.id), shelf)
-  resize_shelf(shelf, -1)
+  take_from_shelf(shelf, pack('>c0I8c0', shelf, task.at, task.id))
 end
 
 function machine.remove_task(task)
@@ -3153,15 +3577,67 @@ function machine.remove_task(task)
   return true
 end
 
+
+local done_shapes
+
+local function new_done_shape(id, head)
+  local task = decode_task(id, pcall(read, '>BI8I8I8I8c8I8I4I4I4I4I4I4BBBBBBBBI2c0I4c0', head))
+  local spec = task and task.spec
+  return task and task.has_parts + task.has_followers + spec.hold + #spec.alias == 0
+    and { spec = spec, shelf = shelf_of(task), retention = retention_of(task) }
+end
+
+
+local function done_shape(id)
+  local head = tasks[id] == nil and get('j' .. id)
+  if not head or byte(head) ~= 111 then return end
+  local rest = sub(head, 62)
+  if done_shapes[rest] == nil then done_shapes[rest] = new_done_shape(id, head) end
+  if done_shapes[rest] then return done_shapes[rest], (read('>I8', head, 2)) end
+end
+
+
+local function remove_done(id, shape, ended)
+  local spec, entry = shape.spec, pack('>BI8c0', 111, ended, id)
+  remove(entry, 'o')
+  if is_shelved('o', ended) then take_from_shelf(shape.shelf, shape.shelf .. sub(entry, 2)) end
+  header.done = max(0, header.done - 1)
+  machine.unarchive(ended, id)
+  machine.tally(spec.kind, 3, -1)
+  put('j' .. id, false)
+  put('b' .. id, false)
+  local by_own_id = spec.has_own_id and own_id_entry(id, spec.tenant)
+  if by_own_id then remove(by_own_id) end
+end
+
+local function is_young(entry, from, age) return floor(read('>I8', entry, from) / 1000) + age > now end
+
+
+local function trim_done(shelf, shape, most)
+  local surplus, from = min(size_of(shelf) - shape.retention['o'].count, most), #shelf + 1
+  if surplus <= 1 then return 0 end
+  local entries = range(shelf, surplus)
+  local count = #entries
+  while shape.spec.has_own_id and count > 0 and is_young(entries[count], from, shape.retention.ids) do count = count - 1 end
+  prefetch_ended(entries, count, from, true)
+  for at = 1, count do
+    local time, behind = read('>I8', entries[at], from)
+    local id = sub(entries[at], behind)
+    local own, ended = done_shape(id)
+    if ended ~= time or own.shelf ~= shelf then return at - 1 end
+    remove_done(id, own, ended)
+  end
+  return count
+end
+
 local function trim_shelf(shelf, state, retention)
   local surplus = size_of(shelf) - retention[state].count
   if surplus <= 0 and (state == 'x' or header.done <= retention.ceiling) then return false end
-  local time, id, entry = first(shelf, max(1, min(surplus, 64)))
+  local time, id, entry = first(shelf, 2)
   if not time then return false end
   local task = task_by(id)
   if not task or not ENDED[task.state] or task.at ~= time then
-    remove(entry, shelf)
-    resize_shelf(shelf, -1)
+    take_from_shelf(shelf, entry)
     return true
   end
   local is_protected = floor(time / 1000) + retention.ids > now and (task.spec.has_own_id or surplus <= 0)
@@ -3173,22 +3649,26 @@ local function sweep_by_count(own)
   for _, state in ipairs(FINAL) do
     local entries = header[counter_of(state)] > own[state].count and left > 0 and range(state, left, get('F' .. state)) or {}
     left = left - #entries
-    prefetch_heads(entries, #entries)
+    prefetch_ended(entries, #entries, 2)
     if entries[1] then put('F' .. state, entries[#entries] .. '\000') end
     for _, entry in ipairs(entries) do
-      local task = ended_task(state, entry)
-      if task then
-        local shelf = shelf_of(task)
+      local shape = state == 'o' and done_shape(sub(entry, 10))
+      local task = not shape and ended_task(state, entry)
+      local shelf = shape and shape.shelf or task and shelf_of(task)
+      if shelf then
         insert(shelf .. sub(entry, 2), shelf)
         resize_shelf(shelf, 1)
-        if not shelves[shelf] then report(shelves, { shelf, state, retention_of(task) }) end
-        shelves[shelf] = true
+        if not shelves[shelf] then
+          shelves[shelf] = true
+          report(shelves, { key = shelf, state = state, shape = shape, retention = shape and shape.retention or retention_of(task) })
+        end
       end
     end
   end
   local deletions = 2 * 64
-  for _, each in ipairs(shelves) do
-    while deletions > 0 and trim_shelf(unpack(each)) do deletions = deletions - 1 end
+  for _, shelf in ipairs(shelves) do
+    if shelf.shape then deletions = deletions - trim_done(shelf.key, shelf.shape, deletions) end
+    while deletions > 0 and trim_shelf(shelf.key, shelf.state, shelf.retention) do deletions = deletions - 1 end
   end
   return left > 0
 end
@@ -3217,18 +3697,25 @@ local function advance_cursor(cursors, cursor)
   local entries = range(state, '1', from)
   if entries[1] and ended_at(entries[1]) + cursor.age <= now then
     entries = range(state, cursors.left + 1, from)
-    prefetch_heads(entries, #entries)
+    local count = #entries
+    while is_young(entries[count], 2, cursor.age) do count = count - 1 end
+    prefetch_ended(entries, count, 2, state == 'o')
   end
   for _, entry in ipairs(entries) do
     local ended = ended_at(entry)
     if ended + cursor.age > now then return ended + cursor.age end
     if cursors.left == 0 then return 0 end
     cursors.left = cursors.left - 1
-    local task = ended_task(state, entry)
-    local kept = task and retention_of(task)[state].age
-    if task and ended + kept > now then
+    local id = sub(entry, 10)
+    local shape, time
+    if state == 'o' then shape, time = done_shape(id) end
+    local task = not shape and ended_task(state, entry)
+    local retention = shape and shape.retention or task and retention_of(task)
+    if retention and ended + retention[state].age > now then
       cursor.from = entry .. '\000'
-      add_cursor(cursors, state, kept)
+      add_cursor(cursors, state, retention[state].age)
+    elseif shape then
+      remove_done(id, shape, time)
     elseif task and not machine.remove_task(task) then
       return 0
     end
@@ -3265,14 +3752,15 @@ end
 commands[27] = function(command)
   if not machine.follow_dead_letters() then return '\011' .. pack('>I8I4', 0, 0) end
   local own, dead = decode_retention(sub(command, 2)), header.dead
+  done_shapes = {}
   local is_counted = sweep_by_count(own)
   local expiry = sweep_by_age(own)
   forget_tokens(24)
   return '\011' .. pack('>I8I4', is_counted and min(expiry, first('O') or 2251799813685248) or 0, max(0, dead - header.dead))
 end
---@pool/modules.lua:54
+--@pool/modules.lua:39
 end,
-function() local get = exports[3] local put = exports[4] local range = exports[11] local name = exports[20] local record = exports[23] local set_timer = exports[24] local include = exports[25] local upgrade = exports[29] local parse_class = exports[32] local task_by = exports[38] local parts_of = exports[46] local put_part = exports[48] local notices = exports[57] local claimed = exports[62] local rank_of = exports[66] local group_of = exports[68] local set_state = exports[71] local make_ready = exports[73] local read = exports[88] local sub = exports[89] local max = exports[95] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local range = exports[11] local name = exports[21] local record = exports[24] local set_timer = exports[25] local include = exports[26] local upgrade = exports[30] local parse_class = exports[33] local task_by = exports[39] local parts_of = exports[47] local put_part = exports[49] local notices = exports[58] local claimed = exports[63] local rank_of = exports[68] local group_of = exports[70] local set_state = exports[73] local make_ready = exports[75] local read = exports[90] local sub = exports[91] local now = exports[105] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/control/moves.lua:3
 function machine.regroup(subject)
   local tenant, behind = read('>I2c0', subject)
@@ -3309,15 +3797,15 @@ commands[28] = function(command)
   local may_move = task.cancelled == 0 and task.group == group_of(task.spec.tenant)
   if not (is_active and machine.serves(worker, task.spec) and may_move) then return '\006' end
   put_part(task, 'td', (get(parts_of(task) .. 'td') or '') .. task.worker)
-  task.starts = max(0, task.starts - 1)
+  machine.undo_start(task)
   local has_own_queue = task.spec.routing >= 2 or upgrade(86400000)
   set_state(task, 114, rank_of(task), has_own_queue and worker)
   if not has_own_queue then include(notices, '\001' .. worker) end
   return '\000'
 end
---@pool/modules.lua:55
+--@pool/modules.lua:40
 end,
-function() local get = exports[3] local first = exports[12] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[19] local blob = exports[21] local record = exports[23] local task_by = exports[38] local save = exports[39] local parts_of = exports[46] local put_part = exports[48] local claimed = exports[62] local repeated = exports[63] local note = exports[65] local finish = exports[79] local pack = exports[87] local read = exports[88] local concat = exports[93] local max = exports[95] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local first = exports[12] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[20] local blob = exports[22] local record = exports[24] local task_by = exports[39] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local claimed = exports[63] local repeated = exports[64] local note = exports[66] local finish = exports[81] local pack = exports[89] local read = exports[90] local concat = exports[95] local max = exports[97] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/residents.lua:3
 local function inbox_of(task)
   local stored = get(parts_of(task) .. 'tx') or '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000'
@@ -3405,9 +3893,9 @@ commands[11] = function(command)
   save_inbox(task, inbox)
   return '\000'
 end
---@pool/modules.lua:56
+--@pool/modules.lua:41
 end,
-function() local get = exports[3] local remove = exports[10] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[19] local blob = exports[21] local record = exports[23] local set_timer = exports[24] local task_by = exports[38] local is_fresh = exports[53] local report = exports[60] local pack = exports[87] local read = exports[88] local sub = exports[89] local byte = exports[90] local now = exports[103] local stamp = exports[104] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local remove = exports[10] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[20] local blob = exports[22] local record = exports[24] local set_timer = exports[25] local task_by = exports[39] local is_fresh = exports[54] local report = exports[61] local pack = exports[89] local read = exports[90] local sub = exports[91] local byte = exports[92] local now = exports[105] local stamp = exports[106] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/produce/schedules.lua:3
 local function schedule_of(key)
   local version, revision, due, timer, missed, last, plan, timing, template, behind = record('>I4I8I8I8I8I2c0I4c0I4c0I4c0', get(key))
@@ -3485,9 +3973,9 @@ commands[20] = function(command)
   end
   return '\000'
 end
---@pool/modules.lua:57
+--@pool/modules.lua:42
 end,
-function() local get = exports[3] local put = exports[4] local TIMED = exports[16] local ENDED = exports[18] local name = exports[20] local include = exports[25] local account = exports[27] local task_by = exports[38] local is_shadow = exports[52] local enter = exports[76] local finish = exports[79] local call = exports[86] local read = exports[88] local sub = exports[89] local LIMITS = exports[99] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local TIMED = exports[17] local ENDED = exports[19] local name = exports[21] local include = exports[26] local account = exports[28] local task_by = exports[39] local is_shadow = exports[53] local enter = exports[78] local finish = exports[81] local call = exports[88] local read = exports[90] local sub = exports[91] local LIMITS = exports[101] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/control/operator.lua:3
 commands[23] = function(command)
   local limit, paused = read('>I4c0B', command, 2)
@@ -3525,9 +4013,9 @@ commands[33] = function(command)
   if notes ~= '' then put('Y', notes) end
   return '\000'
 end
---@pool/modules.lua:58
+--@pool/modules.lua:43
 end,
-function() local put = exports[4] local insert = exports[9] local ENDED = exports[18] local account = exports[27] local decode_task = exports[37] local exists = exports[50] local watch_deadline = exports[51] local set_state = exports[71] local take_key = exports[74] local enter = exports[76] local call = exports[86] local read = exports[88] local pcall = exports[92] local min = exports[94] local max = exports[95] local LIMITS = exports[99] local HEARTBEATS = exports[102] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local put = exports[4] local insert = exports[9] local ENDED = exports[19] local account = exports[28] local decode_task = exports[38] local exists = exports[51] local watch_deadline = exports[52] local set_state = exports[73] local take_key = exports[76] local enter = exports[78] local call = exports[88] local read = exports[90] local pcall = exports[94] local min = exports[96] local max = exports[97] local LIMITS = exports[101] local HEARTBEATS = exports[104] local now = exports[105] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/import.lua:3
 commands[21] = function(command)
   local id, head, at = read('>I2c0I4c0', command, 2)
@@ -3564,21 +4052,28 @@ commands[21] = function(command)
   if state == 117 then call('ZADD', HEARTBEATS, '0', task.worker) end
   return '\000'
 end
---@pool/modules.lua:59
+--@pool/modules.lua:44
 end,
-function() local get = exports[3] local put = exports[4] local insert = exports[9] local remove = exports[10] local first = exports[12] local ENDED = exports[18] local number = exports[19] local record = exports[23] local set_timer = exports[24] local task_by = exports[38] local parts_of = exports[46] local collect = exports[78] local pack = exports[87] local read = exports[88] local sub = exports[89] local max = exports[95] local floor = exports[96] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local insert = exports[9] local remove = exports[10] local first = exports[12] local ENDED = exports[19] local record = exports[24] local set_timer = exports[25] local task_by = exports[39] local parts_of = exports[47] local deferred = exports[67] local collect = exports[80] local pack = exports[89] local read = exports[90] local sub = exports[91] local max = exports[97] local floor = exports[98] local now = exports[105] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/archive.lua:3
 local SHELF_PREFIXES = { [0] = 'J\000', [1] = 'J\001' }
 
-local archive = {}
-archive.limit, archive[0], archive[1] = record('>I8I8I8', get('I'))
-if not archive.limit then archive = { limit = 0, [0] = 0, [1] = 0 } end
+local archive
 
 local function save_archive() put('I', pack('>I8I8I8', archive.limit, archive[0], archive[1])) end
 
-local function archive_entry(task, shelf, size)
-  return SHELF_PREFIXES[shelf] .. number(task.at) .. number(size) .. (shelf == 1 and task.id or '')
+local function load_archive()
+  if archive then return end
+  local limit, bytes, workflow_bytes = record('>I8I8I8', get('I'))
+  archive = { limit = limit or 0, [0] = bytes or 0, [1] = workflow_bytes or 0 }
 end
+
+local function archive_entry(ended, id, shelf, size)
+  local entry = pack('>c1BI8I8', 'J', shelf, ended, size)
+  return shelf == 1 and entry .. id or entry
+end
+
+local function archived_key(ended) return pack('>c1I8', 'J', ended) end
 
 local function set_keeps(task, keeps)
   local summary = machine.summary(task)
@@ -3588,7 +4083,7 @@ end
 local function drop_archived(shelf, entry)
   local _, _, ended, size, behind = read('>c1BI8I8', entry)
   remove(entry, SHELF_PREFIXES[shelf])
-  put('J' .. number(ended), false)
+  put(archived_key(ended), false)
   archive[shelf] = max(0, archive[shelf] - size)
   local workflow = shelf == 1 and task_by(sub(entry, behind))
   if not workflow or not ENDED[workflow.state] or workflow.at ~= ended then return end
@@ -3597,6 +4092,7 @@ local function drop_archived(shelf, entry)
 end
 
 function machine.trim_archive()
+  load_archive()
   local limit = floor(archive.limit / 2)
   for shelf = 0, 1 do
     local deletions = shelf == 0 and 24 or 1
@@ -3609,18 +4105,25 @@ function machine.trim_archive()
     end
   end
   if max(archive[0], archive[1]) > limit then set_timer(now, 'I') end
-  save_archive()
+  deferred[save_archive] = true
 end
 
 function machine.limit_archive(limit)
+  load_archive()
   archive.limit = limit
   machine.trim_archive()
   return '\000'
 end
 
-function machine.body_for_archive(task) return archive.limit > 0 and get('b' .. task.id) or '' end
+function machine.has_archive()
+  load_archive()
+  return archive.limit > 0
+end
+
+function machine.body_for_archive(task) return machine.has_archive() and get('b' .. task.id) or '' end
 
 function machine.archive(task, body)
+  load_archive()
   local summary = task.has_parts == 1 and machine.summary(task)
   local is_workflow = summary and summary.count > 0 and summary.keeps == 0 and task.spec.routing ~= 3
   local size = 200 + #body
@@ -3632,26 +4135,27 @@ function machine.archive(task, body)
     collect(parts_of(task) .. 'tj')
   end
   local shelf = is_workflow and 1 or 0
-  put('J' .. number(task.at), pack('>BI8I4c0', shelf, size, #body, body))
-  insert(archive_entry(task, shelf, size), SHELF_PREFIXES[shelf])
+  put(archived_key(task.at), pack('>BI8I4c0', shelf, size, #body, body))
+  insert(archive_entry(task.at, task.id, shelf, size), SHELF_PREFIXES[shelf])
   archive[shelf] = archive[shelf] + size
   machine.trim_archive()
 end
 
-function machine.unarchive(task)
+function machine.unarchive(ended, id)
+  load_archive()
   if archive[0] + archive[1] == 0 then return end
-  local shelf, size = record('>BI8I4c0', get('J' .. number(task.at)))
+  local shelf, size = record('>BI8I4c0', get(archived_key(ended)))
   if not SHELF_PREFIXES[shelf] then return end
-  drop_archived(shelf, archive_entry(task, shelf, size))
-  save_archive()
+  drop_archived(shelf, archive_entry(ended, id, shelf, size))
+  deferred[save_archive] = true
 end
 
 commands[38] = function(command)
   return machine.limit_archive((read('>I8', command, 2)))
 end
---@pool/modules.lua:60
+--@pool/modules.lua:45
 end,
-function() local get = exports[3] local remove = exports[10] local TIMED = exports[16] local ENDED = exports[18] local number = exports[19] local parts_of = exports[46] local finish = exports[79] local machine = exports[106] -- luacheck: ignore 211
+function() local get = exports[3] local remove = exports[10] local TIMED = exports[17] local ENDED = exports[19] local number = exports[20] local parts_of = exports[47] local finish = exports[81] local machine = exports[108] -- luacheck: ignore 211
 --@pool/durable/compensation.lua:3
 function machine.cancel_signal(task) return machine.checkpoint(task, '(cancel)') end
 
@@ -3687,9 +4191,9 @@ function machine.end_compensated(task)
     finish(task, 99, 0)
   end
 end
---@pool/modules.lua:61
+--@pool/modules.lua:46
 end,
-function() local get = exports[3] local put = exports[4] local range = exports[11] local number = exports[19] local record = exports[23] local set_timer = exports[24] local task_by = exports[38] local save = exports[39] local encode_task = exports[40] local parts_of = exports[46] local put_part = exports[48] local pack = exports[87] local read = exports[88] local sub = exports[89] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local range = exports[11] local number = exports[20] local record = exports[24] local set_timer = exports[25] local task_by = exports[39] local save = exports[40] local encode_task = exports[41] local parts_of = exports[47] local put_part = exports[49] local pack = exports[89] local read = exports[90] local sub = exports[91] local now = exports[105] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/dead_letters.lua:3
 commands[39] = function(command)
   local dead_kind, follower = read('>I2c0I2c0', command, 2)
@@ -3740,9 +4244,9 @@ function machine.follow_dead_letters()
   if #entries == 24 then machine.note_death() end
   return #entries < 24
 end
---@pool/modules.lua:62
+--@pool/modules.lua:47
 end,
-function() local get = exports[3] local put_listed = exports[13] local number = exports[19] local record = exports[23] local upgrade = exports[29] local task_by = exports[38] local parts_of = exports[46] local repeated = exports[63] local read = exports[88] local byte = exports[90] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local put_listed = exports[13] local number = exports[20] local record = exports[24] local upgrade = exports[30] local task_by = exports[39] local parts_of = exports[47] local repeated = exports[64] local read = exports[90] local byte = exports[92] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/durable/mailbox.lua:3
 commands[37] = function(command)
   local token, id, mailbox, value, starts, at = read('>I4c0I2c0I2c0I4c0I4', command, 2)
@@ -3767,9 +4271,9 @@ commands[37] = function(command)
   if byte(reply) == 1 then put_listed(counter, number(count)) end
   return reply
 end
---@pool/modules.lua:63
+--@pool/modules.lua:48
 end,
-function() local get = exports[3] local put = exports[4] local blob = exports[21] local record = exports[23] local set_timer = exports[24] local account = exports[27] local report = exports[60] local call = exports[86] local pack = exports[87] local read = exports[88] local byte = exports[90] local min = exports[94] local RECORDS = exports[97] local now = exports[103] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local blob = exports[22] local record = exports[24] local set_timer = exports[25] local account = exports[28] local report = exports[61] local call = exports[88] local pack = exports[89] local read = exports[90] local byte = exports[92] local min = exports[96] local RECORDS = exports[99] local now = exports[105] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
 --@pool/parts/grants.lua:3
 commands[41] = function(command)
   local limit, expected, waiting, running, latest, ledger, row, next = read('>I4c0I4c0I8I8I8I4c0I4c0I8', command, 2)
@@ -3848,7 +4352,7 @@ commands[40] = function(command)
   call('HSET', RECORDS, 'H', stored, 'C', directory)
   return '\000'
 end
---@pool/modules.lua:64
+--@pool/modules.lua:49
 end,
 }
 
@@ -3864,7 +4368,7 @@ local loader = {
 setmetatable(machine, loader)
 setmetatable(commands, loader)
 
-do local get = exports[3] local put = exports[4] local prefetch = exports[5] local number = exports[19] local record = exports[23] local extension = exports[28] local class_by = exports[31] local flush = exports[55] local notices = exports[57] local changes = exports[58] local report = exports[60] local release_freed = exports[84] local call = exports[86] local pack = exports[87] local read = exports[88] local sub = exports[89] local byte = exports[90] local concat = exports[93] local min = exports[94] local max = exports[95] local floor = exports[96] local RECORDS = exports[97] local ACCOUNTS = exports[98] local ROUTES = exports[100] local INDEX = exports[101] local HEARTBEATS = exports[102] local now = exports[103] local stamp = exports[104] local machine = exports[106] local commands = exports[107] -- luacheck: ignore 211
+do local get = exports[3] local put = exports[4] local prefetch = exports[5] local cache_fetched = exports[15] local number = exports[20] local record = exports[24] local extension = exports[29] local class_by = exports[32] local flush = exports[56] local notices = exports[58] local changes = exports[59] local new_reply = exports[60] local report = exports[61] local release_freed = exports[86] local call = exports[88] local pack = exports[89] local sub = exports[91] local byte = exports[92] local concat = exports[95] local min = exports[96] local max = exports[97] local floor = exports[98] local RECORDS = exports[99] local ACCOUNTS = exports[100] local ROUTES = exports[102] local INDEX = exports[103] local HEARTBEATS = exports[104] local now = exports[105] local stamp = exports[106] local machine = exports[108] local commands = exports[109] local next_history = exports[110] -- luacheck: ignore 211
 --@pool/machine.lua:3
 local function load_header(stored)
   local format, migrating, has_aliases, last, due, members, routed, woken, done, dead, timekeeper, passes, cursor =
@@ -3912,7 +4416,7 @@ local function publish()
   local channel, all = ARGV[1], {}
   for _, notice in ipairs(notices) do
     if byte(notice) <= 2 then
-      redis.pcall('PUBLISH', channel .. string.format('-%08x%08x', read('>I4I4', notice, 2)), notice)
+      redis.pcall('PUBLISH', channel_of(sub(notice, 2)), notice)
     else
       report(all, notice)
     end
@@ -3923,47 +4427,58 @@ end
 
 local function is_readable() return header.format == 3 or header.format == 4 end
 
-prefetch({ 'H', 'X', 'I', 'V', '#', '=' })
-local stored, replies = get('H'), {}
-load_header(stored)
-do
+local function encode_extension() return pack('>I8I8I4', extension.old_write, extension.epoch, extension.merged) end
+
+local function run_commands(stored_header, is_write)
+  local replies, refusal = {}, nil
+  if stored_header and not is_readable() then
+    local format = byte(stored_header) or 0
+    refusal = pack('BB', 10, format > 4 and format or 0)
+  end
+  if is_write and header.format == 3 and get('#') ~= get('=') then commands[29]() end
+  for at = 3, #ARGV do
+    local kind = byte(ARGV[at])
+    local is_closed = kind ~= 1 and kind ~= 40
+      and (header.format == 0 or (header.migrating == 1 and kind ~= 21 and kind ~= 22))
+    replies[at - 2] = refusal or is_closed and '\009' or commands[kind](ARGV[at])
+    if header.format == 128 then refusal = pack('BB', 10, 128) end
+  end
+  return replies
+end
+
+function machine.apply()
+  synced = new_reply()
+  cache_fetched()
+  prefetch({ 'H', 'X', 'I', 'V', '#', '=' })
+  local stored = get('H')
+  load_header(stored)
   local old_write, epoch, merged = record('>I8I8I4', get('X'))
   extension.old_write, extension.epoch, extension.merged = old_write or 0, epoch or 0, merged or 0
-end
-local function encode_extension() return pack('>I8I8I4', extension.old_write, extension.epoch, extension.merged) end
-local extension_before = encode_extension()
+  local extension_before, due = encode_extension(), header.due
 
-local is_write = ARGV[4] or byte(ARGV[3]) ~= 1
-local due, refusal = header.due, nil
-if stored and not is_readable() then
-  refusal = pack('BB', 10, (byte(stored) or 0) > 4 and byte(stored) or 0)
+  local is_write = ARGV[4] or byte(ARGV[3]) ~= 1
+  local replies = run_commands(stored, is_write)
+  if not is_readable() then return replies end
+  release_freed()
+  for _, key in ipairs(touched) do
+    local class = class_by(key)
+    if machine.idle_workers(class, 1)[1] and machine.front(class) then machine.wake_for(class) end
+  end
+  if header.due < due then report(notices, '\004' .. number(header.due)) end
+  local encoded = encode_header()
+  if encoded ~= sub(stored or '', 1, #encoded) then put('H', encoded) end
+  if encode_extension() ~= extension_before then put('X', encode_extension()) end
+  if is_write then
+    local history = next_history(get('#'))
+    report(replies, history)
+    put('#', history)
+    put('=', history)
+  end
+  flush()
+  publish()
+  return replies
 end
-if is_write and header.format == 3 and get('#') ~= get('=') then commands[29]() end
-for at = 3, #ARGV do
-  local kind = byte(ARGV[at])
-  local is_closed = kind ~= 1 and kind ~= 40
-    and (header.format == 0 or (header.migrating == 1 and kind ~= 21 and kind ~= 22))
-  replies[at - 2] = refusal or is_closed and '\009' or commands[kind](ARGV[at])
-  if header.format == 128 then refusal = pack('BB', 10, 128) end
+--@pool/modules.lua:64
 end
-if not is_readable() then return replies end
-release_freed()
-for _, key in ipairs(touched) do
-  local class = class_by(key)
-  if machine.idle_workers(class, 1)[1] and machine.front(class) then machine.wake_for(class) end
-end
-if header.due < due then report(notices, '\004' .. number(header.due)) end
-local encoded = encode_header()
-if encoded ~= sub(stored or '', 1, #encoded) then put('H', encoded) end
-if encode_extension() ~= extension_before then put('X', encode_extension()) end
-if is_write then
-  local history = next_history(get('#'))
-  report(replies, history)
-  put('#', history)
-  put('=', history)
-end
-flush()
-publish()
-return replies
---@pool/modules.lua:79
-end
+--@pool/forms/script.lua:30
+return machine.apply()

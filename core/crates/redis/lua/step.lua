@@ -40,7 +40,7 @@ end
 -- The last part: it decides and writes at once.
 function kinds.pool(KEYS, ARGV)
   local function apply()
---#include pool/modules.lua
+--#include pool/forms/script.lua
   end
   local reply, history = unpack(apply())
   if reply ~= '<Reply.Done>' then return reply end

@@ -77,6 +77,7 @@ const CLASSES: &[Class] = {
         class("WRONGTYPE", Invalid, Stay, "a key of this name holds something else"),
         class("PONOSCODEC", Invalid, Stay, "open it with the codec that it was created with"),
         class("PONOSLATE", Unavailable, Stay, "the call was overtaken by a later one"),
+        class(NO_FUNCTION, Unavailable, Stay, "the server has lost the library of ponos"),
         class("DENIED", Invalid, Reconnect, "the server is in protected mode"),
         class("NOPROTO", Invalid, Reconnect, "the server is too old: ponos needs Redis 7.0"),
         class("MOVED", Unavailable, Stay, "another node of the cluster has the scope"),
@@ -91,8 +92,12 @@ const LONGEST: usize = 1_000;
 /// This refusal has a code of its own only here: at the server it is one of many that begin with `ERR`.
 const MAX_CLIENTS: &str = "MAXCLIENTS";
 
+/// The same.
+const NO_FUNCTION: &str = "NOFUNCTION";
+
 /// Refusals that the server begins with `ERR`, and the code that says what they are.
-const UNNAMED: [(&str, &str); 3] = [
+const UNNAMED: [(&str, &str); 4] = [
+    ("ERR Function not found", NO_FUNCTION),
     ("ERR ACL failure in script", "NOPERM"),
     ("ERR max number of clients", MAX_CLIENTS),
     ("ERR The user executing the script can't", "NOPERM"),
@@ -150,9 +155,15 @@ impl Refusal {
         self.class().is_none() && self.unknown_command().is_none() && self.0.to_lowercase().contains("script")
     }
 
+    /// Whether the server has not begun a call because it lacks the script or the function, or refuses `FCALL` itself.
+    pub(super) fn lacks_code(&self) -> bool {
+        let names_command = self.0.to_lowercase().contains("'fcall'");
+        matches!(self.code(), "NOSCRIPT" | NO_FUNCTION) || (names_command && !self.stopped_a_script())
+    }
+
     /// The line at which a script has failed.
     pub(super) fn script_line(&self) -> Option<usize> {
-        let (_, rest) = self.0.split_once("user_script:")?;
+        let (_, rest) = self.0.split_once("user_script:").or_else(|| self.0.split_once("user_function:"))?;
         rest.split(|letter: char| !letter.is_ascii_digit()).next()?.parse().ok()
     }
 
@@ -226,9 +237,14 @@ pub(super) fn refusal(error: &Error) -> Option<&Refusal> {
 
 /// Whether the call of a script may still reach the server: its connection is lost, or a proxy has answered in the server's place.
 pub(super) fn may_arrive_later(error: &Error) -> bool {
-    let is_of_server =
-        refusal(error).is_some_and(|refusal| refusal.is_of_script() || refusal.stopped_a_script());
+    let is_of_server = refusal(error)
+        .is_some_and(|refusal| refusal.is_of_script() || refusal.stopped_a_script() || refusal.lacks_code());
     error.maybe_applied() && !is_of_server && !error.has_code(ErrorCode::Unconfirmed)
+}
+
+/// Whether a call of a function may have failed where one of the script would not. A proxy has its own words for that.
+pub(super) fn may_be_about_functions(error: &Error) -> bool {
+    refusal(error).is_some_and(|refusal| refusal.lacks_code() || refusal.class().is_none())
 }
 
 /// Whether a command has failed because its key has another type.

@@ -5,7 +5,8 @@ use super::*;
 /// The first words of all refusals in the sources of Redis 7.0 and 8, but for those of Sentinel and of commands that this
 /// engine does not use; and what each has to come to.
 #[rustfmt::skip]
-const KNOWN: [(&str, ErrorKind, bool); 21] = [
+const KNOWN: [(&str, ErrorKind, bool); 22] = [
+    ("ERR Function not found", ErrorKind::Unavailable, true),
     ("LOADING Redis is loading the dataset in memory", ErrorKind::Unavailable, true),
     ("BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.", ErrorKind::Unavailable, true),
     ("MISCONF Redis is configured to save RDB snapshots", ErrorKind::Unavailable, true),

@@ -49,6 +49,8 @@ pub(super) struct ServerInfo {
     /// Whether its last write to disk has failed.
     pub(super) cannot_save: bool,
     pub(super) write_stop: Option<WriteStop>,
+    /// The libraries of Functions that other releases have loaded.
+    pub(super) other_libraries: Vec<String>,
 }
 
 fn untold(remedy: &'static str) -> Judgement {
@@ -68,7 +70,15 @@ impl ServerInfo {
         judgements
             .into_iter()
             .chain(writes)
+            .chain(self.functions().map(|judgement| ("functions", judgement)))
             .map(|(subject, judgement)| Finding::new(&self.server, subject, judgement))
+    }
+
+    /// No client deletes a library: it cannot know whether another release still runs.
+    fn functions(&self) -> Option<Judgement> {
+        let names = self.other_libraries.join(", ");
+        let message = format!("other releases have loaded {names}: FUNCTION DELETE removes one safely");
+        (!names.is_empty()).then_some((Severity::Ok, message, ""))
     }
 
     fn version(&self) -> Judgement {

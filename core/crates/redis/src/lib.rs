@@ -20,6 +20,7 @@ mod constants;
 mod expiry;
 mod fence;
 mod findings;
+mod library;
 mod losses;
 mod map;
 mod names;
@@ -73,6 +74,7 @@ use map::RedisMap;
 use map::writes::Writes;
 use names::Namespace;
 use pool::RedisPool;
+use pool::commands::Commands;
 use stream::heartbeat::Heartbeat;
 use stream::{RedisGroup, RedisStream};
 use transfer::ScopeKeys;
@@ -179,6 +181,20 @@ impl Redis {
         self.ledger.receipt(object, || (self.link(&id.scope), Keys::Pool(records())))
     }
 
+    fn new_pool(
+        &self,
+        id: &PoolId,
+        listener: Weak<dyn PoolListener>,
+        takes_pushes: bool,
+    ) -> Arc<dyn PoolEngine> {
+        let (link, keys) = (self.link(&id.scope), self.namespace.pool(id));
+        let takes_pushes = takes_pushes && link.allows_pushes();
+        Arc::new(RedisPool::new(
+            Commands { link, keys, receipt: self.pool_receipt(id), takes_pushes },
+            listener,
+        ))
+    }
+
     /// With shards, replies go through that of their scope: they do not depend on a second one.
     fn replies(&self, scope: &str) -> Arc<Replies> {
         let link = self.link(scope);
@@ -277,7 +293,7 @@ impl Engine for Redis {
     fn pool(&self, id: PoolId, listener: Weak<dyn PoolListener>) -> Reply<'_, Arc<dyn PoolEngine>> {
         Box::pin(async move {
             probe::pool(&self.link(&id.scope), &self.namespace.pool(&id)).await?;
-            self.unchecked_pool(id, listener).await
+            Ok(self.new_pool(&id, listener, true))
         })
     }
 
@@ -289,9 +305,8 @@ impl Engine for Redis {
     }
 
     fn unchecked_pool(&self, id: PoolId, listener: Weak<dyn PoolListener>) -> Reply<'_, Arc<dyn PoolEngine>> {
-        let pool =
-            RedisPool::new(self.link(&id.scope), self.namespace.pool(&id), self.pool_receipt(&id), listener);
-        Box::pin(std::future::ready(Ok(Arc::new(pool) as Arc<dyn PoolEngine>)))
+        // These are the parts of a pool. A worker has one capacity for all of them, so it cannot offer that to each.
+        Box::pin(std::future::ready(Ok(self.new_pool(&id, listener, false))))
     }
 
     fn step(&self, step: Step) -> Reply<'_, Outcome> {
@@ -445,4 +460,11 @@ impl Engine for Redis {
 #[must_use]
 pub fn scripts() -> Vec<(&'static str, String)> {
     script::all()
+}
+
+/// The name and the text of the library of Functions that it loads into a single server.
+#[must_use]
+pub fn library() -> (&'static str, &'static str) {
+    let library = script::library(false);
+    (&library.name, &library.text)
 }

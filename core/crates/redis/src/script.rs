@@ -8,12 +8,15 @@ use super::answers;
 use super::args::Args;
 use super::constants::LINE_MARKER;
 use crate::fence::Fence;
+use crate::library::Library;
 
 /// A script, as it is for single servers and for the nodes of a cluster.
 pub(super) struct Script {
     plain: Text,
     sharded: OnceLock<Text>,
     pub(super) effect: Effect,
+    /// The end of the name of the function that does the same, if the [library](crate::library) has one.
+    pub(super) function: Option<&'static str>,
 }
 
 /// The text of a script, with the name that the server knows it by.
@@ -44,6 +47,8 @@ pub(super) struct Target<'a> {
     pub(super) guard: Option<&'a [u8]>,
     /// For a write that must not be applied after its retry.
     pub(super) fence: Option<&'a Fence>,
+    /// The library, if the call is to use that.
+    pub(super) library: Option<&'a Library>,
 }
 
 /// The most keys and arguments of one command. ElastiCache Serverless takes 3,999, and a script has a few of its own.
@@ -61,9 +66,12 @@ enum When {
 
 /// Each script with its file. `make generate` writes those from the sources in `lua/`.
 macro_rules! scripts {
-    ($($(#[$doc:meta])* $name:ident = $when:ident $effect:ident, $file:literal;)*) => {
+    ($($(#[$doc:meta])* $name:ident = $when:ident $effect:ident, $file:literal $(or $function:literal)?;)*) => {
         $($(#[$doc])* pub(super) static $name: LazyLock<Script> =
-            LazyLock::new(|| Script::new(When::$when, Effect::$effect, include_str!(concat!("../generated/", $file))));)*
+            LazyLock::new(|| {
+                let text = include_str!(concat!("../generated/", $file));
+                Script::new(When::$when, Effect::$effect, text, [$($function)?].first().copied())
+            });)*
 
         /// All scripts by their names.
         pub(super) fn all() -> Vec<(&'static str, String)> {
@@ -126,9 +134,9 @@ scripts! {
     /// Changes parts of a group.
     GROUP = Always Durable, "stream.group.commit.lua";
     /// Applies commands to a pool, of which some add data.
-    GROW_POOL = HasMemory Durable, "pool.apply.lua";
+    GROW_POOL = HasMemory Durable, "pool.apply.lua" or "_grow";
     /// Applies other commands to a pool.
-    APPLY_POOL = Always Durable, "pool.apply.lua";
+    APPLY_POOL = Always Durable, "pool.apply.lua" or "_apply";
     /// Renews the lease of a worker.
     RENEW_LEASE = Always Volatile, "pool.renew.lua";
     /// Looks for lost keys of a pool.
@@ -156,7 +164,7 @@ scripts! {
 }
 
 impl Script {
-    fn new(when: When, effect: Effect, text: &str) -> Self {
+    fn new(when: When, effect: Effect, text: &str, function: Option<&'static str>) -> Self {
         let flags = match when {
             // Such a script also runs while the server refuses writes.
             _ if effect == Effect::None => " flags=no-writes",
@@ -165,32 +173,17 @@ impl Script {
         };
         // The flags replace a comment, so the server counts lines as the file does.
         let (_, code) = text.split_once('\n').unwrap_or_default();
-        Self { plain: Text::new(format!("#!lua{flags}\n{code}")), sharded: OnceLock::new(), effect }
+        Self { plain: Text::new(format!("#!lua{flags}\n{code}")), sharded: OnceLock::new(), effect, function }
     }
 
-    /// In a cluster it drops the guard from its keys, and publishes only within its shard.
-    fn sharded(&self) -> &Text {
-        self.sharded.get_or_init(|| {
-            let text = self.plain.text.replacen('\n', "\ntable.remove(KEYS) ", 1);
-            Text::new(text.replace("'PUBLISH'", "'SPUBLISH'"))
-        })
-    }
-
-    /// Adds the source file and line to an error that names a line of this script.
-    pub(super) fn locate(&self, error: Error) -> Error {
+    /// Adds the source file and line to an error that names a line of this script, or of the library that was called in its place.
+    pub(super) fn locate(&self, error: Error, library: Option<&Library>) -> Error {
         let line = answers::refusal(&error).and_then(answers::Refusal::script_line);
-        match line.and_then(|line| self.source_of(line)) {
+        let text = library.map_or(&self.plain.text, |library| &library.text);
+        match line.and_then(|line| source_of(text, line)) {
             Some(source) => error.with_note(&format!("in lua/{source}")),
             None => error,
         }
-    }
-
-    fn source_of(&self, line: usize) -> Option<String> {
-        let earlier_lines: Vec<_> = self.plain.text.lines().take(line.checked_sub(1)?).collect();
-        earlier_lines.iter().rev().enumerate().find_map(|(distance, line)| {
-            let (path, first_line) = line.strip_prefix(LINE_MARKER)?.split_once(':')?;
-            Some(format!("{path}:{}", first_line.parse::<usize>().ok()? + distance))
-        })
     }
 
     /// The whole call of it, for a server that knows it or for one that does not.
@@ -219,8 +212,15 @@ impl Script {
         args: &Args,
         last: &[&[u8]],
     ) -> Vec<u8> {
-        let Text { text, sha } = if target.guard.is_some() { self.sharded() } else { &self.plain };
-        let (name, script) = if known { ("EVALSHA", sha) } else { ("EVAL", text) };
+        let sharded = || self.sharded.get_or_init(|| Text::new(for_cluster(&self.plain.text)));
+        let Text { text, sha } = if target.guard.is_some() { sharded() } else { &self.plain };
+        let function =
+            target.library.zip(self.function).map(|(library, end)| format!("{}{end}", library.name));
+        let (name, script) = match &function {
+            Some(function) => ("FCALL", function),
+            None if known => ("EVALSHA", sha),
+            None => ("EVAL", text),
+        };
         let count = keys.len() + usize::from(target.guard.is_some());
         let mut command = Args::command(3 + count + args.len() + last.len(), args);
         command.push(name);
@@ -231,6 +231,30 @@ impl Script {
         last.iter().for_each(|word| command.push(word));
         command.into_bytes()
     }
+}
+
+/// The library that stands in for the scripts of pools.
+pub(super) fn library(is_cluster: bool) -> &'static Library {
+    const SOURCE: &str = include_str!("../generated/pool.forms.library.lua");
+    static PLAIN: LazyLock<Library> = LazyLock::new(|| Library::new(SOURCE));
+    static SHARDED: LazyLock<Library> = LazyLock::new(|| Library::new(&for_cluster(SOURCE)));
+    if is_cluster { &SHARDED } else { &PLAIN }
+}
+
+/// In a cluster a script drops the guard from its keys, and uses the channels of its shard.
+fn for_cluster(text: &str) -> String {
+    const START_OF_PRELUDE: &str = "local server_run = ";
+    text.replacen(START_OF_PRELUDE, &format!("table.remove(KEYS) {START_OF_PRELUDE}"), 1)
+        .replace("'PUBLISH'", "'SPUBLISH'")
+        .replace("'NUMSUB'", "'SHARDNUMSUB'")
+}
+
+fn source_of(text: &str, line: usize) -> Option<String> {
+    let earlier_lines: Vec<_> = text.lines().take(line.checked_sub(1)?).collect();
+    earlier_lines.iter().rev().enumerate().find_map(|(distance, line)| {
+        let (path, first_line) = line.strip_prefix(LINE_MARKER)?.split_once(':')?;
+        Some(format!("{path}:{}", first_line.parse::<usize>().ok()? + distance))
+    })
 }
 
 /// The sign tells `lua/prelude.lua` whether to raise the fence. One more argument would cost each call half a microsecond.
@@ -245,7 +269,7 @@ impl Text {
     }
 }
 
-/// Whether the server does not know the script: it is new, was restarted, or has forgotten its scripts.
+/// Whether the server does not know the script: it is new, was restarted, or has forgotten its scripts or functions.
 pub(super) fn unknown(error: &Error) -> bool {
-    answers::refusal(error).is_some_and(|refusal| refusal.code() == "NOSCRIPT")
+    answers::refusal(error).is_some_and(answers::Refusal::lacks_code)
 }

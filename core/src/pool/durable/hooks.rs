@@ -119,6 +119,9 @@ impl DurableHooks for Run {
                 return Conclusion { outcome, resets_failures: false };
             }
         }
+        if matches!(outcome, Outcome::Wait(..)) {
+            runner.warn_of_counted_wakings(self);
+        }
         if !is_decided && !matches!(outcome, Outcome::Done(_) | Outcome::Again(_) | Outcome::Unstarted) {
             runner.close_event_log(self, &outcome, has_returned).await;
         }

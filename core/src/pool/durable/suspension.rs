@@ -8,7 +8,11 @@ use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_model::handler::call::{Calls, CancelLevel};
 use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::durable::journal::{Journal, Wait};
+use ponos_pool_model::pool::keys;
+use ponos_pool_model::pool::records::Bounds;
+use ponos_pool_model::pool::store::Table;
 use ponos_pool_model::pool::task::Outcome;
+use ponos_pool_model::pool::wire::Wire;
 
 use super::records::Work;
 use crate::pool::shared::fenced;
@@ -292,5 +296,23 @@ impl Runner {
             () = ended => {}
             () = time::sleep(OUTLAST) => {}
         }
+    }
+}
+
+impl Runner {
+    /// Warns that each waking of an undeclared function uses up a start of its rate. Released programs may rely on that.
+    /// It reads the limits only for the first task of a kind that is suspended.
+    pub(super) fn warn_of_counted_wakings(&self, run: &Run) {
+        const MESSAGE: &str = "each waking of this task counts as a start for its rate: to count the task once, give the kind workflow=true";
+        if self.is_workflow(run) || !self.pool.shared.warnings.is_first(MESSAGE, &run.task.spec.kind) {
+            return;
+        }
+        let (shared, task) = (self.pool.shared.clone(), run.task.clone());
+        self.tasks.spawn(async move {
+            let rows = shared.rows(Table::Limits, &keys::limits_of(&task)).await.unwrap_or_default();
+            if rows.into_iter().flatten().filter_map(Bounds::decode).any(|bounds| bounds.interval > 0) {
+                tracing::warn!(id = ?task.id, kind = ?task.spec.kind, "{MESSAGE}");
+            }
+        });
     }
 }

@@ -1,15 +1,21 @@
-//! Pushed replies. An engine may sync for an idle worker in the commit that adds a task, under the number of that worker's next sync.
+//! Pushed replies. An engine may sync for an idle worker in the write that adds a task, under the number of that worker's next sync.
 //!
 //! The worker takes these replies strictly in order. After a gap it recovers its claims, as it does after a lost reply.
 
 use std::convert::Infallible;
 use std::sync::Arc;
+use std::time::Duration;
 
+use futures_util::FutureExt;
+use ponos_base::time;
 use ponos_pool_model::pool::command::{Claimed, Pushed};
 use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::task::{Options, Outcome};
 
 use super::runner::{Runner, State};
+
+/// For how long a worker waits for pushes that the reply to its sync has overtaken.
+const MAX_PUSH_DELAY: Duration = Duration::from_millis(100);
 
 impl Runner {
     /// Starts pushed tasks also while the scheduler waits for a reply.
@@ -17,6 +23,22 @@ impl Runner {
         loop {
             self.has_pushes.notified().await;
             self.take_pushes(&mut self.state.lock());
+        }
+    }
+
+    /// Takes the reply to a sync that has crossed pushes. On Redis those come over another connection, so they may be later.
+    pub(super) async fn take_behind_pushes(self: &Arc<Self>, reply: Pushed) {
+        let (number, deadline) = (reply.number, time::now() + MAX_PUSH_DELAY);
+        self.state.lock().session.add_push(reply);
+        loop {
+            let is_taken = {
+                let state = &mut *self.state.lock();
+                self.take_pushes(state);
+                state.session.confirmed >= number
+            };
+            if is_taken || time::within(deadline, "a push", self.wake.notified().map(Ok)).await.is_err() {
+                return;
+            }
         }
     }
 

@@ -115,7 +115,7 @@ impl PoolListener for Subscriber {
             Notice::Standby(_) if state.standby.is_none() => state.standby = Some(time::now() + STANDBY),
             Notice::Due(at) => state.due = state.due.min(*at),
             Notice::Pushed(pushed) if pushed.worker == state.session.me => {
-                state.session.pushes.push_back((**pushed).clone());
+                state.session.add_push((**pushed).clone());
                 runner.has_pushes.notify_one();
             }
             Notice::Standby(_) | Notice::Changed(_) | Notice::Pushed(_) => return,

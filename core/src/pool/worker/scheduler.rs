@@ -4,8 +4,8 @@
 //! - A *sweep* deletes tasks that are past their retention.
 //!
 //! The loop syncs when a handler returns, a notice arrives or a timer is due; it never polls. One worker of the pool, the *timekeeper*,
-//! syncs for timers, and the others do so only when it is late. Syncs are numbered, so that a lost reply is noticed. On Postgres the
-//! engine may also *push* claims without a request. A push takes the next number, as a sync would.
+//! syncs for timers, and the others do so only when it is late. Syncs are numbered, so that a lost reply is noticed. On Postgres and
+//! Redis the engine may also *push* claims without a request. A push takes the next number, as a sync would.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -319,7 +319,13 @@ impl Runner {
     async fn sync(self: &Arc<Self>, sync: Sync) -> Result<()> {
         let ends = sync.ends.len();
         let Sync { number, capacity, recovers, .. } = sync;
-        let reply = self.apply_once(Command::Sync(sync)).await;
+        let reply = match self.apply_once(Command::Sync(sync)).await {
+            Ok(Reply::Pushed(pushed)) => {
+                self.take_behind_pushes(*pushed).await;
+                Ok(Reply::Done(()))
+            }
+            reply => reply,
+        };
         let state = &mut *self.state.lock();
         self.take_pushes(state);
         let has_push_taken_number = state.session.confirmed >= number;

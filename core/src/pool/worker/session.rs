@@ -53,6 +53,11 @@ impl Session {
         Self { me, profile: member.profile(), member, ..Self::default() }
     }
 
+    pub(super) fn add_push(&mut self, pushed: Pushed) {
+        let earlier = self.pushes.partition_point(|other| other.number <= pushed.number);
+        self.pushes.insert(earlier, pushed);
+    }
+
     /// The pushed reply that is next in order. A recovery returns the same claims, so none is taken once that has begun.
     pub(super) fn next_push(&mut self) -> Option<Pushed> {
         self.pushes.retain(|pushed| pushed.number > self.confirmed);

@@ -17,6 +17,8 @@ pub(super) const ROWS: &[Row] = &[
     ("echo", 2, flag::LOADING, "", "@fast @connection", Run::Data(echo)),
     ("publish", 3, flag::LOADING, "", "@pubsub @fast", Run::Data(publish)),
     ("spublish", 3, flag::LOADING, "", "@pubsub @fast", Run::Data(publish)),
+    ("pubsub|numsub", -2, flag::LOADING, "", "@pubsub @slow", Run::Data(count_subscribers)),
+    ("pubsub|shardnumsub", -2, flag::LOADING, "", "@pubsub @slow", Run::Data(count_subscribers)),
     ("info", -1, flag::LOADING, "", "@slow @dangerous", Run::Data(info)),
     ("role", 1, ADMIN, "", "@admin @fast @dangerous", Run::Data(role)),
     ("config|get", -3, ADMIN, "", DANGEROUS, Run::Data(config_get)),
@@ -49,6 +51,15 @@ fn publish(call: &mut Call<'_>) -> Answer {
     let [_, channel, message] = call.words else { return Err(syntax()) };
     let channel = Channel { name: channel.clone(), sharded: call.option(0, "spublish") };
     Ok(Reply::count(call.store.publish(&channel, message)))
+}
+
+fn count_subscribers(call: &mut Call<'_>) -> Answer {
+    let sharded = call.option(1, "shardnumsub");
+    let with_count = |name: &Bytes| {
+        let subscribers = call.store.channels.get(&Channel { name: name.clone(), sharded });
+        [Reply::Bulk(name.clone()), Reply::count(subscribers.map_or(0, Vec::len))]
+    };
+    Ok(Reply::Array(call.words[2..].iter().flat_map(with_count).collect()))
 }
 
 fn info(call: &mut Call<'_>) -> Answer {

@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::names::Names;
 use crate::source::{self, Files, Line, TOKEN, pattern};
+use crate::state::CallState;
 
 /// The beginning of every script.
 pub(crate) const PRELUDE: &str = "prelude.lua";
@@ -28,6 +29,7 @@ struct Linker<'a> {
     /// For each function of the lazy modules, the position of its module.
     lazy_functions: BTreeMap<String, usize>,
     lazy_modules: usize,
+    state: CallState,
 }
 
 /// All lines of a script.
@@ -36,11 +38,13 @@ pub(crate) fn script<'a>(
     sources: &'a Files,
     names: &'a Names,
 ) -> Result<Vec<Line<'a>>, String> {
-    let mut linker =
-        Linker { sources, names, exports: Vec::new(), lazy_functions: BTreeMap::new(), lazy_modules: 0 };
+    let (exports, lazy_functions, state) = Default::default();
+    let mut linker = Linker { sources, names, exports, lazy_functions, lazy_modules: 0, state };
     let start = Line { path, number: 1, code: String::new() };
-    let mut lines = linker.include(PRELUDE, &start, 0)?;
-    lines.extend(linker.include(path, &start, 0)?);
+    let body = linker.include(path, &start, 0)?;
+    // A library includes the prelude where its calls begin.
+    let mut lines = if linker.state.is_library { Vec::new() } else { linker.include(PRELUDE, &start, 0)? };
+    lines.extend(body);
     for line in &mut lines {
         linker.finish(line)?;
     }
@@ -63,8 +67,20 @@ impl<'a> Linker<'a> {
                 Some(("module", file)) => lines.extend(self.module(file, &line, depth, ("do", "end"))?),
                 Some(("lazy", file)) => lines.extend(self.lazy_module(file, &line, depth)?),
                 Some(("export", names)) => lines.push(line.with_code(self.export(names, &line)?)),
+                Some(("library", "")) => {
+                    self.state.is_library = true;
+                    lines.push(line);
+                }
+                Some(("state", declaration)) => {
+                    let declaration = self.names.substitute(&line.with_code(declaration.to_owned()))?;
+                    lines.push(line.with_code(self.state.declare(&declaration)?));
+                }
+                Some(("reset", "")) => lines.push(line.with_code(self.state.reset())),
                 Some(_) => lines.push(line),
-                None => lines.push(self.names.substitute(&line)?),
+                None => {
+                    self.state.check(&line)?;
+                    lines.push(self.names.substitute(&line)?);
+                }
             }
         }
         Ok(lines)
@@ -107,7 +123,8 @@ impl<'a> Linker<'a> {
 
     fn export(&mut self, names: &str, line: &Line<'_>) -> Result<String, String> {
         let mut statements = Vec::new();
-        for name in names.split_whitespace() {
+        // A copy of a library's state would be that of its first call.
+        for name in names.split_whitespace().filter(|name| !self.state.is_shared(name)) {
             if self.exports.iter().any(|known| known == name) {
                 return Err(line.error(&format!("{name} is exported twice")));
             }
@@ -117,7 +134,7 @@ impl<'a> Linker<'a> {
         Ok(statements.join(" "))
     }
 
-    /// Replaces the one directive that depends on all modules.
+    /// Replaces the directives that depend on all modules.
     fn finish(&self, line: &mut Line<'_>) -> Result<(), String> {
         match line.directive() {
             None => Ok(()),
@@ -129,7 +146,17 @@ impl<'a> Linker<'a> {
                     format!("local exports, LAZY_INDEX = {{{slots}}}, '{}'", index.collect::<String>());
                 Ok(())
             }
-            Some(_) => Err(line.error("the directives are include, module, lazy, export and tables")),
+            Some(("library", "")) => {
+                line.code = format!("local {}", self.state.names());
+                Ok(())
+            }
+            Some(("clear", "")) => {
+                line.code = format!("{} = nil -- luacheck: ignore 532", self.state.names());
+                Ok(())
+            }
+            Some(_) => Err(line.error(
+                "the directives are include, module, lazy, export, tables, state, library, reset and clear",
+            )),
         }
     }
 }

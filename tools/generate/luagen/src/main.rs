@@ -6,6 +6,7 @@
 mod link;
 mod names;
 mod source;
+mod state;
 #[cfg(test)]
 mod tests;
 

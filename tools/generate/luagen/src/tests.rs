@@ -69,3 +69,26 @@ fn a_mistake_is_refused_with_its_file_and_line() {
         assert!(error.starts_with(&format!("core/crates/redis/lua/b.lua:2: {cause}")), "{error}");
     }
 }
+
+#[test]
+fn state_is_local_in_a_script_and_assigned_in_each_call_of_a_library() {
+    let module = "--#state a, b = {}, <Reply.Closed>\n--#state c";
+    let generated = script("--#module b.lua", module).unwrap();
+    assert!(generated.contains("local a, b = {}, 9\nlocal c\n"), "{generated}");
+    let generated = script("--#library\n--#module b.lua\n--#reset\n--#reset\n--#clear", module).unwrap();
+    let code: Vec<_> = generated.lines().map(|line| line.split("--").next().unwrap().trim()).collect();
+    let wanted = "local a, b, c do end a, b = {}, 9 c = nil a, b, c = nil";
+    assert_eq!(code.join(" ").split_whitespace().collect::<Vec<_>>().join(" "), wanted);
+}
+
+#[test]
+fn a_library_refuses_a_variable_that_would_outlive_its_call() {
+    for (module, cause) in [
+        ("local seen = {}", "b.lua:1: declare this variable with --#state"),
+        ("local last", "b.lua:1: declare this variable with --#state"),
+        ("--#state a\n--#state b, a", "b.lua:2: the state a is declared twice"),
+    ] {
+        let error = script("--#library\n--#module b.lua", module).unwrap_err();
+        assert!(error.contains(cause), "{error}");
+    }
+}

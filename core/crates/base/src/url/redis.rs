@@ -9,8 +9,18 @@ use ponos_model::topology::Endpoint;
 use super::options::twice;
 use super::{COMMON, OpenOptions, Parameters, RedisUrl, TlsFiles, decode};
 
-const REDIS: &[&str] =
-    &["prefix", "connect_timeout", "db", "user", "password", "confirm", "replicas", "address_map", "tls"];
+const REDIS: &[&str] = &[
+    "prefix",
+    "connect_timeout",
+    "db",
+    "user",
+    "password",
+    "confirm",
+    "replicas",
+    "address_map",
+    "tls",
+    "functions",
+];
 const TLS: &[&str] = &["ca", "cert", "key", "tls_name", "tls_verify"];
 const SENTINEL: &[&str] = &["sentinel_user", "sentinel_password"];
 
@@ -45,6 +55,8 @@ pub struct Deployment {
     pub tls_name: Option<String>,
     /// Whether any certificate is accepted.
     pub skips_verify: bool,
+    /// Whether pools use only scripts, and load no library of Functions.
+    pub avoids_functions: bool,
     /// Whether a task is suspended after each checkpoint (`replay=always`, embedded only).
     pub replays: bool,
     /// Whether workflows only replay, and begin nothing new (`replay=check`, embedded only).
@@ -212,6 +224,7 @@ impl Parts<'_> {
             address_map: self.address_map()?,
             tls_name: parameters.text("tls_name").map(str::to_owned),
             skips_verify: flag(parameters, "tls_verify")? == Some(false),
+            avoids_functions: flag(parameters, "functions")? == Some(false),
             replays: false,
             checks_replays: false,
             crashes: false,

@@ -663,6 +663,8 @@ tagged! {
         Stored(Stored) = 12,
         /// Refused: this needs format 4, and release 0.2.0 still writes to the pool.
         OldRelease(()) = 13,
+        /// The reply to a sync that has crossed [pushes](super::worker::offer). The machine itself never sends this.
+        Pushed(Box<Pushed>) = 14,
     }
 }
 

@@ -1,3 +1,3 @@
 -- Applies commands to a pool, outside of a step.
 
---#include pool/modules.lua
+--#include pool/forms/script.lua

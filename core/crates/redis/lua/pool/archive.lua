@@ -2,15 +2,22 @@
 
 local SHELF_PREFIXES = { [0] = '<Key.ARCHIVED><Encoded.FALSE>', [1] = '<Key.ARCHIVED><Encoded.TRUE>' }
 
-local archive = {}
-archive.limit, archive[0], archive[1] = record('<Archive>', get('<Key.ARCHIVE>'))
-if not archive.limit then archive = { limit = 0, [0] = 0, [1] = 0 } end
+--#state archive
 
 local function save_archive() put('<Key.ARCHIVE>', pack('<Archive>', archive.limit, archive[0], archive[1])) end
 
-local function archive_entry(task, shelf, size)
-  return SHELF_PREFIXES[shelf] .. number(task.at) .. number(size) .. (shelf == 1 and task.id or '')
+local function load_archive()
+  if archive then return end
+  local limit, bytes, workflow_bytes = record('<Archive>', get('<Key.ARCHIVE>'))
+  archive = { limit = limit or 0, [0] = bytes or 0, [1] = workflow_bytes or 0 }
 end
+
+local function archive_entry(ended, id, shelf, size)
+  local entry = pack('<Layout.ARCHIVE_ENTRY>', '<Key.ARCHIVED>', shelf, ended, size)
+  return shelf == 1 and entry .. id or entry
+end
+
+local function archived_key(ended) return pack('<Layout.ARCHIVED_KEY>', '<Key.ARCHIVED>', ended) end
 
 local function set_keeps(task, keeps)
   local summary = machine.summary(task)
@@ -20,7 +27,7 @@ end
 local function drop_archived(shelf, entry)
   local _, _, ended, size, behind = read('<Layout.ARCHIVE_ENTRY>', entry)
   remove(entry, SHELF_PREFIXES[shelf])
-  put('<Key.ARCHIVED>' .. number(ended), false)
+  put(archived_key(ended), false)
   archive[shelf] = max(0, archive[shelf] - size)
   local workflow = shelf == 1 and task_by(sub(entry, behind))
   if not workflow or not ENDED[workflow.state] or workflow.at ~= ended then return end
@@ -29,6 +36,7 @@ local function drop_archived(shelf, entry)
 end
 
 function machine.trim_archive()
+  load_archive()
   local limit = floor(archive.limit / 2)
   for shelf = 0, 1 do
     local deletions = shelf == 0 and <PAGE_ENTRIES> or 1
@@ -41,18 +49,25 @@ function machine.trim_archive()
     end
   end
   if max(archive[0], archive[1]) > limit then set_timer(now, '<Timer.Archive>') end
-  save_archive()
+  deferred[save_archive] = true
 end
 
 function machine.limit_archive(limit)
+  load_archive()
   archive.limit = limit
   machine.trim_archive()
   return '<Reply.Done>'
 end
 
-function machine.body_for_archive(task) return archive.limit > 0 and get('<Key.BODY>' .. task.id) or '' end
+function machine.has_archive()
+  load_archive()
+  return archive.limit > 0
+end
+
+function machine.body_for_archive(task) return machine.has_archive() and get('<Key.BODY>' .. task.id) or '' end
 
 function machine.archive(task, body)
+  load_archive()
   local summary = task.has_parts == 1 and machine.summary(task)
   local is_workflow = summary and summary.count > 0 and summary.keeps == 0 and task.spec.routing ~= <Routing.Resident>
   local size = <ARCHIVED_TASK_BYTES> + #body
@@ -64,18 +79,19 @@ function machine.archive(task, body)
     collect(parts_of(task) .. '<Part.SHARED_INPUT>')
   end
   local shelf = is_workflow and 1 or 0
-  put('<Key.ARCHIVED>' .. number(task.at), pack('<Archived>', shelf, size, #body, body))
-  insert(archive_entry(task, shelf, size), SHELF_PREFIXES[shelf])
+  put(archived_key(task.at), pack('<Archived>', shelf, size, #body, body))
+  insert(archive_entry(task.at, task.id, shelf, size), SHELF_PREFIXES[shelf])
   archive[shelf] = archive[shelf] + size
   machine.trim_archive()
 end
 
-function machine.unarchive(task)
+function machine.unarchive(ended, id)
+  load_archive()
   if archive[0] + archive[1] == 0 then return end
-  local shelf, size = record('<Archived>', get('<Key.ARCHIVED>' .. number(task.at)))
+  local shelf, size = record('<Archived>', get(archived_key(ended)))
   if not SHELF_PREFIXES[shelf] then return end
-  drop_archived(shelf, archive_entry(task, shelf, size))
-  save_archive()
+  drop_archived(shelf, archive_entry(ended, id, shelf, size))
+  deferred[save_archive] = true
 end
 
 commands[<Command.LimitArchive>] = function(command)

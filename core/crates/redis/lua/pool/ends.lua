@@ -68,7 +68,7 @@ function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
   elseif ending == <Ending.Open> and task.cancelled == 0 then
     set_state(task, <State.Open>, at)
   else
-    if ending == <Ending.Unstarted> then task.starts = max(0, task.starts - 1) end
+    if ending == <Ending.Unstarted> then machine.undo_start(task) end
     machine.requeue(task, at)
   end
   return '<Reply.Done>'

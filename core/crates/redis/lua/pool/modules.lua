@@ -1,27 +1,11 @@
--- The files of a pool's script in their order: the fast path, and then the whole machine.
-
---#include pool/prelude.lua
---#include pool/history.lua
-
-local kind = byte(ARGV[3])
-if kind == <Command.Add> or kind == <Command.Sync> or kind == <Command.Write> then
-  --#include pool/fast/plan.lua
-  if kind == <Command.Add> then
-    --#include pool/fast/add.lua
-  elseif kind == <Command.Write> then
-    --#include pool/fast/log.lua
-  else
-    --#include pool/fast/sync.lua
-  end
-  --#include pool/fast/apply.lua
-end
+-- The modules of the whole machine. `machine.apply` runs it.
 
 --#tables
 
 -- The variables that several modules assign: see `Machine` in the model's machine.rs. An export is only a copy.
-local touched, freed, routes = {}, {}, {}
-local effort = <EFFORT_PER_STEP>
-local synced
+--#state touched, freed, routes = {}, {}, {}
+--#state effort = <EFFORT_PER_STEP>
+--#state synced
 
 -- The functions that lazy modules share; and the commands by their tags, each of which gets its encoded bytes.
 local machine, commands = {}, {}
@@ -35,6 +19,7 @@ local machine, commands = {}, {}
 -- Lazy modules could capture these names, but each call would pay for that.
 --#export call pack read sub byte unpack pcall concat min max floor
 --#export RECORDS ACCOUNTS LIMITS ROUTES INDEX HEARTBEATS now stamp own_id_entry machine commands
+--#export next_history new_offer takes_pushes crossed_pushes synced_tag
 
 local lazy_modules = {
   --#lazy pool/produce/add.lua

@@ -30,9 +30,9 @@ local function include(list, item)
   if not list[item] then list[item], list[#list + 1] = true, item end
 end
 
-local accounts = {}
+--#state accounts = {}
 -- How many limits this call has looked up, how many rows there are, and all rows once it is cheaper to read them together.
-local limit_rows = { lookups = 0 }
+--#state limit_rows = { lookups = 0 }
 
 -- The bounds and the pause of a limit, as they are stored.
 local function rows_of(limit)
@@ -61,7 +61,7 @@ local function account(limit)
 end
 
 -- The fields of `Extension`.
-local extension = {}
+--#state extension = {}
 
 local function upgrade(quiet)
   if extension.old_write + quiet <= now then header.format = <FORMAT> end
@@ -70,7 +70,7 @@ end
 
 local function merged_key(serial, letter) return pack('<Layout.MERGED_KEY>', '<Key.MERGED>', extension.epoch, serial, letter) end
 
-local classes, queues = {}, {}
+--#state classes, queues = {}, {}
 
 local function class_by(key)
   local class = classes[key]
@@ -108,7 +108,7 @@ local function queue(class, tenant)
   return found
 end
 
-local specs = {}
+--#state specs = {}
 
 local function spec_of(bytes)
   local spec = specs[bytes]
@@ -126,7 +126,7 @@ local function spec_of(bytes)
 end
 
 -- Tasks by id, false for one that is missing; and those that are to be written.
-local tasks, saved = {}, {}
+--#state tasks, saved = {}, {}
 
 local function decode_task(id, is_read, state, at, order, since, fence, worker, deadline, size, starts, failures, crashes,
                            pending, failed, cause, cancelled, holds_key, has_parts, has_followers, discards, for_key, for_pool, group, spec)
@@ -221,6 +221,9 @@ local function is_shadow(task) return byte(task.id) == <Task.SHADOW_MARK> end
 local function is_fresh(task) return task.starts == 0 and WAITS[task.state] end
 local function is_between_runs(task) return task.state == <State.Retrying> or (task.state == <State.Delayed> and task.starts > 0) end
 
+-- A set of functions. Each encodes what a lazy module has changed in this call.
+--#state deferred = {}
+
 local function flush()
   for id, task in pairs(saved) do put('<Key.HEAD>' .. id, encode_task(task)) end
   for _, each in ipairs(queues) do
@@ -229,20 +232,17 @@ local function flush()
       put(each.key, each.size > 0 and pack('<Queue>', each.size, each.turn, each.used, each.held))
     end
   end
-  -- Nothing was counted unless that file has run.
-  if rawget(machine, 'flush_counts') then machine.flush_counts() end
+  for encode in pairs(deferred) do encode() end
   flush_records()
   flush_index()
 end
 
 -- What a step collects: see `Machine` in the model's machine.rs. Notices are encoded, and `changes` are those for callers.
-local reserved, notices, changes = {}, {}, {}
+--#state reserved, notices, changes = {}, {}, {}
 
 local function new_reply()
   return { signalled = 0, claimed = {}, signals = {}, overdue = {}, schedules = {}, given_up = {} }
 end
-
-synced = new_reply()
 
 local function report(list, item) list[#list + 1] = item end
 
@@ -283,4 +283,4 @@ end
 --#export merged_key class_by parse_class queue spec_of tasks saved decode_task task_by save encode_task queue_of
 --#export line_of unique_of resident_of key_limit_of parts_of entry_of put_part put_body exists watch_deadline is_shadow
 --#export is_fresh is_between_runs flush reserved notices changes new_reply report listed_task claimed repeated
---#export forget_tokens note
+--#export forget_tokens note deferred

@@ -2,7 +2,7 @@
 
 local FINAL = { '<State.Cancelled>', '<State.Dead>', '<State.Done>' }
 
-local retentions = {}
+--#state retentions = {}
 
 -- A retention, with what is kept by state.
 local function decode_retention(stored)
@@ -32,9 +32,11 @@ local function ended_task(state, entry)
   return task
 end
 
-local function prefetch_heads(entries, count)
+-- Reads the heads of the tasks of some entries, and with `archived` their records in the archive. `from` is the place of their stamps.
+local function prefetch_ended(entries, count, from, archived)
   local keys = {}
-  for at = 1, count do keys[at] = '<Key.HEAD>' .. sub(entries[at], <Offset.BEHIND_TAG_AND_U64>) end
+  for at = 1, count do keys[at] = '<Key.HEAD>' .. sub(entries[at], from + <Size.U64>) end
+  for at = 1, archived and count or 0 do keys[count + at] = '<Key.ARCHIVED>' .. sub(entries[at], from, from + <Size.U64> - 1) end
   prefetch(keys)
 end
 
@@ -44,22 +46,40 @@ local function shelf_of(task)
     #spec.kind, spec.kind, #spec.tenant, spec.tenant)
 end
 
+-- By the key of a shelf; and the keys of those that have changed.
+--#state shelf_sizes, resized_shelves = {}, {}
+
 local function size_of(shelf)
-  local stored = get(shelf)
-  return stored and #stored >= <Size.U64> and read('<Layout.U64>', stored) or 0
+  if not shelf_sizes[shelf] then
+    local stored = get(shelf)
+    shelf_sizes[shelf] = stored and #stored >= <Size.U64> and read('<Layout.U64>', stored) or 0
+  end
+  return shelf_sizes[shelf]
+end
+
+local function save_shelves()
+  for shelf in pairs(resized_shelves) do put(shelf, shelf_sizes[shelf] > 0 and number(shelf_sizes[shelf])) end
 end
 
 local function resize_shelf(shelf, change)
-  local size = size_of(shelf) + change
-  put(shelf, size > 0 and number(size))
+  shelf_sizes[shelf] = max(0, size_of(shelf) + change)
+  resized_shelves[shelf], deferred[save_shelves] = true, true
+end
+
+local function is_shelved(state, ended)
+  local last = get('<Key.SHELVED>' .. state)
+  return last and #last >= <Size.TAG_AND_U64> and ended <= read('<Layout.U64>', last, <Offset.BEHIND_TAG>)
+end
+
+local function take_from_shelf(shelf, entry)
+  remove(entry, shelf)
+  resize_shelf(shelf, -1)
 end
 
 function machine.unshelve(task)
-  local last = get('<Key.SHELVED>' .. string.char(task.state))
-  if not last or #last < <Size.TAG_AND_U64> or task.at > read('<Layout.U64>', last, <Offset.BEHIND_TAG>) then return end
+  if not is_shelved(string.char(task.state), task.at) then return end
   local shelf = shelf_of(task)
-  remove(pack('<Layout.ENTRY>', shelf, task.at, task.id), shelf)
-  resize_shelf(shelf, -1)
+  take_from_shelf(shelf, pack('<Layout.ENTRY>', shelf, task.at, task.id))
 end
 
 function machine.remove_task(task)
@@ -75,15 +95,67 @@ function machine.remove_task(task)
   return true
 end
 
+-- Most tasks that a sweep meets are done, and have only a head and a body. It decodes one head for all that end with the same bytes.
+--#state done_shapes
+
+local function new_done_shape(id, head)
+  local task = decode_task(id, pcall(read, '<Head>', head))
+  local spec = task and task.spec
+  return task and task.has_parts + task.has_followers + spec.hold + #spec.alias == 0
+    and { spec = spec, shelf = shelf_of(task), retention = retention_of(task) }
+end
+
+-- The shape of such a task, and the stamp of its end.
+local function done_shape(id)
+  local head = tasks[id] == nil and get('<Key.HEAD>' .. id)
+  if not head or byte(head) ~= <State.Done> then return end
+  local rest = sub(head, <Offset.HEAD_END>)
+  if done_shapes[rest] == nil then done_shapes[rest] = new_done_shape(id, head) end
+  if done_shapes[rest] then return done_shapes[rest], (read('<Layout.U64>', head, <Offset.BEHIND_TAG>)) end
+end
+
+-- `machine.remove_task` for such a task.
+local function remove_done(id, shape, ended)
+  local spec, entry = shape.spec, pack('<Layout.STATE_ENTRY>', <State.Done>, ended, id)
+  remove(entry, '<State.Done>')
+  if is_shelved('<State.Done>', ended) then take_from_shelf(shape.shelf, shape.shelf .. sub(entry, <Offset.BEHIND_TAG>)) end
+  header.done = max(0, header.done - 1)
+  machine.unarchive(ended, id)
+  machine.tally(spec.kind, <Tally.done>, -1)
+  put('<Key.HEAD>' .. id, false)
+  put('<Key.BODY>' .. id, false)
+  local by_own_id = spec.has_own_id and own_id_entry(id, spec.tenant)
+  if by_own_id then remove(by_own_id) end
+end
+
+local function is_young(entry, from, age) return floor(read('<Layout.U64>', entry, from) / 1000) + age > now end
+
+-- Deletes up to `most` such tasks from a shelf that is too long. Returns their number.
+local function trim_done(shelf, shape, most)
+  local surplus, from = min(size_of(shelf) - shape.retention['<State.Done>'].count, most), #shelf + 1
+  if surplus <= 1 then return 0 end
+  local entries = range(shelf, surplus)
+  local count = #entries
+  while shape.spec.has_own_id and count > 0 and is_young(entries[count], from, shape.retention.ids) do count = count - 1 end
+  prefetch_ended(entries, count, from, true)
+  for at = 1, count do
+    local time, behind = read('<Layout.U64>', entries[at], from)
+    local id = sub(entries[at], behind)
+    local own, ended = done_shape(id)
+    if ended ~= time or own.shelf ~= shelf then return at - 1 end
+    remove_done(id, own, ended)
+  end
+  return count
+end
+
 local function trim_shelf(shelf, state, retention)
   local surplus = size_of(shelf) - retention[state].count
   if surplus <= 0 and (state == '<State.Dead>' or header.done <= retention.ceiling) then return false end
-  local time, id, entry = first(shelf, max(1, min(surplus, <TASKS_PER_SWEEP>)))
+  local time, id, entry = first(shelf, 2)
   if not time then return false end
   local task = task_by(id)
   if not task or not ENDED[task.state] or task.at ~= time then
-    remove(entry, shelf)
-    resize_shelf(shelf, -1)
+    take_from_shelf(shelf, entry)
     return true
   end
   local is_protected = floor(time / 1000) + retention.ids > now and (task.spec.has_own_id or surplus <= 0)
@@ -95,22 +167,26 @@ local function sweep_by_count(own)
   for _, state in ipairs(FINAL) do
     local entries = header[counter_of(state)] > own[state].count and left > 0 and range(state, left, get('<Key.SHELVED>' .. state)) or {}
     left = left - #entries
-    prefetch_heads(entries, #entries)
+    prefetch_ended(entries, #entries, <Offset.BEHIND_TAG>)
     if entries[1] then put('<Key.SHELVED>' .. state, entries[#entries] .. '<Key.FIRST>') end
     for _, entry in ipairs(entries) do
-      local task = ended_task(state, entry)
-      if task then
-        local shelf = shelf_of(task)
+      local shape = state == '<State.Done>' and done_shape(sub(entry, <Offset.BEHIND_TAG_AND_U64>))
+      local task = not shape and ended_task(state, entry)
+      local shelf = shape and shape.shelf or task and shelf_of(task)
+      if shelf then
         insert(shelf .. sub(entry, <Offset.BEHIND_TAG>), shelf)
         resize_shelf(shelf, 1)
-        if not shelves[shelf] then report(shelves, { shelf, state, retention_of(task) }) end
-        shelves[shelf] = true
+        if not shelves[shelf] then
+          shelves[shelf] = true
+          report(shelves, { key = shelf, state = state, shape = shape, retention = shape and shape.retention or retention_of(task) })
+        end
       end
     end
   end
   local deletions = 2 * <TASKS_PER_SWEEP>
-  for _, each in ipairs(shelves) do
-    while deletions > 0 and trim_shelf(unpack(each)) do deletions = deletions - 1 end
+  for _, shelf in ipairs(shelves) do
+    if shelf.shape then deletions = deletions - trim_done(shelf.key, shelf.shape, deletions) end
+    while deletions > 0 and trim_shelf(shelf.key, shelf.state, shelf.retention) do deletions = deletions - 1 end
   end
   return left > 0
 end
@@ -139,18 +215,25 @@ local function advance_cursor(cursors, cursor)
   local entries = range(state, '1', from)
   if entries[1] and ended_at(entries[1]) + cursor.age <= now then
     entries = range(state, cursors.left + 1, from)
-    prefetch_heads(entries, #entries)
+    local count = #entries
+    while is_young(entries[count], <Offset.BEHIND_TAG>, cursor.age) do count = count - 1 end
+    prefetch_ended(entries, count, <Offset.BEHIND_TAG>, state == '<State.Done>')
   end
   for _, entry in ipairs(entries) do
     local ended = ended_at(entry)
     if ended + cursor.age > now then return ended + cursor.age end
     if cursors.left == 0 then return 0 end
     cursors.left = cursors.left - 1
-    local task = ended_task(state, entry)
-    local kept = task and retention_of(task)[state].age
-    if task and ended + kept > now then
+    local id = sub(entry, <Offset.BEHIND_TAG_AND_U64>)
+    local shape, time
+    if state == '<State.Done>' then shape, time = done_shape(id) end
+    local task = not shape and ended_task(state, entry)
+    local retention = shape and shape.retention or task and retention_of(task)
+    if retention and ended + retention[state].age > now then
       cursor.from = entry .. '<Key.FIRST>'
-      add_cursor(cursors, state, kept)
+      add_cursor(cursors, state, retention[state].age)
+    elseif shape then
+      remove_done(id, shape, time)
     elseif task and not machine.remove_task(task) then
       return 0
     end
@@ -187,6 +270,7 @@ end
 commands[<Command.Sweep>] = function(command)
   if not machine.follow_dead_letters() then return '<Reply.Swept>' .. pack('<Swept>', 0, 0) end
   local own, dead = decode_retention(sub(command, <Offset.BEHIND_TAG>)), header.dead
+  done_shapes = {}
   local is_counted = sweep_by_count(own)
   local expiry = sweep_by_age(own)
   forget_tokens(<PAGE_ENTRIES>)

@@ -41,7 +41,7 @@ local function set_state(task, state, at, worker)
     header.dead = max(0, header.dead - 1)
   elseif ENDED[before] then
     header.done = max(0, header.done - 1)
-    machine.unarchive(task)
+    machine.unarchive(task.at, task.id)
   end
   machine.count(task, before, state)
   task.state, task.at, task.worker = state, at, worker or '<Encoded.NO_WORKER>'
@@ -123,6 +123,9 @@ end
 local function enter(task)
   local state = task.state
   local kept = state == <State.Running> and rank_of(task)
+  if task.starts > 0 and machine.resumes_under_rate(task) then
+    kept = task.order + (<MAX_PRIORITY> - task.spec.priority) * <PRIORITY_AGEING_MICROS>
+  end
   task.since = state == <State.New> and floor(task.order / 1000) or TIMED[state] and min(task.at, now) or now
   if not has_line(task) then return make_ready(task, kept or rank_of(task)) end
   local key = line_of(task.spec)

@@ -10,7 +10,7 @@ local function call_with(command, key, values)
 end
 
 -- Records by key, false for one that is missing; and the keys that are to be written.
-local cached, changed = {}, {}
+--#state cached, changed = {}, {}
 
 local function get(key)
   local value = cached[key]
@@ -33,6 +33,13 @@ local function prefetch(keys)
   for at = 1, #missing do cached[missing[at]] = values[at] end
 end
 
+local function cache_fetched()
+  for list = 1, #fetched, 2 do
+    local keys, values = fetched[list], fetched[list + 1]
+    for at = 1, #keys do cached[keys[at]] = values[at] end
+  end
+end
+
 local function flush_records()
   local sets, drops, count = {}, {}, 0
   for key in pairs(changed) do
@@ -48,9 +55,10 @@ local function flush_records()
 end
 
 -- By the first letter of entries: those to add (true) or to remove (false), and the first entries of some prefixes.
-local edits, pages = {}, {}
+--#state edits, pages = {}, {}
 -- Also by letter: the prefixes that have such edits. `ANY` stands for edits whose prefix is not known.
-local edited, ANY = {}, 1
+--#state edited = {}
+local ANY = 1
 -- The prefix of entries that `first` never reads.
 local UNREAD = ''
 
@@ -165,4 +173,4 @@ local function delete_listed(key, prefix)
 end
 
 --#export call_with changed get put prefetch flush_records UNREAD flush_index insert remove range first put_listed
---#export delete_listed
+--#export delete_listed cache_fetched

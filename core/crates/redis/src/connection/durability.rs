@@ -9,10 +9,12 @@ use ponos_engine::{Durability, Finding, Persistence};
 use ponos_model::error::Result;
 use ponos_model::topology::Endpoint;
 
+use super::functions;
 use super::servers::Servers;
 use crate::answers::{self, unexpected_reply};
 use crate::codec::answer::{field, text};
 use crate::findings::{ServerInfo, unreachable_shard};
+use crate::script;
 
 impl Servers {
     /// The weakest promises among the primaries.
@@ -78,6 +80,7 @@ impl Servers {
             version: session.hello.version.clone(),
             durability,
             write_stop: session.why_no_writes().await?,
+            other_libraries: functions::other_libraries(&session, script::library(self.is_cluster())).await?,
             memory: bytes("used_memory").zip(bytes("maxmemory")),
             cannot_save: has_failed("rdb_last_bgsave_status") || has_failed("aof_last_write_status"),
         })

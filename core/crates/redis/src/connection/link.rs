@@ -20,6 +20,7 @@ use ponos_model::topology::{Owner, Slot};
 use redis::Cmd;
 use tokio::sync::oneshot;
 
+use super::functions;
 use super::node::{Node, Role};
 use super::pin::Pin;
 use super::servers::{Servers, Topology};
@@ -27,6 +28,7 @@ use super::session::Session;
 use super::socket::mux::{Answered, Reading};
 use crate::answers;
 use crate::args::Args;
+use crate::library::Library;
 use crate::resp::Value;
 use crate::script::{self, Effect, RAISE_FENCE, Script, Target};
 
@@ -238,16 +240,43 @@ impl Link {
         let is_fenced = script.effect == Effect::Durable;
         let fence = is_fenced.then(|| self.servers.fences.for_write(call.keys)).flatten();
         let guard = self.servers.is_cluster().then_some(&self.spare_key[..]);
-        let target = Target { run: route.1.run, guard, fence: fence.as_ref() };
+        let library = self.library_for(call, &route);
+        let target = Target { run: route.1.run, guard, fence: fence.as_ref(), library };
         let command = script.command(call.is_known, target, call.keys, call.args);
-        let servers = self.servers.clone();
+        let (servers, node) = (self.servers.clone(), route.0.clone());
         let answered = move |answer: Result<Value>| {
+            if library.is_some() && answer.as_ref().is_err_and(answers::may_be_about_functions) {
+                node.library.note_refusal();
+            }
             if let Some(fence) = fence.filter(|_| answer.as_ref().is_err_and(answers::may_arrive_later)) {
                 servers.fences.note_doubt(fence);
             }
-            answered(answer.map_err(|error| script.locate(error)));
+            answered(answer.map_err(|error| script.locate(error, library)));
         };
         self.transmit(route, script.effect, notifies_first.then_some(PING), &command, answered);
+    }
+
+    /// The library, if this call is to use it in place of its script.
+    fn library_for(&self, call: ScriptCall<'_>, (node, session): &Route) -> Option<&'static Library> {
+        if !call.is_known
+            || call.script.function.is_none()
+            || self.servers.connector.deployment.avoids_functions
+        {
+            return None;
+        }
+        let library = || script::library(self.servers.is_cluster());
+        if node.library.is_loaded() {
+            return Some(library());
+        }
+        if node.library.count_script_call() {
+            self.servers.spawn(functions::try_library(node.clone(), session.clone(), library()));
+        }
+        None
+    }
+
+    /// Whether a worker may get claims that it has not asked for. It would start them before a replica has confirmed them.
+    pub(crate) fn allows_pushes(&self) -> bool {
+        self.servers.connector.deployment.confirm == 0
     }
 
     /// Fences the object with these keys against writes of lost connections. A write does that by itself: this is

@@ -10,6 +10,7 @@ mod clock;
 mod cluster_view;
 mod connector;
 mod durability;
+mod functions;
 pub(super) mod link;
 pub(super) mod login;
 pub(super) mod node;

@@ -12,6 +12,7 @@ use ponos_model::topology::Owner;
 use tokio::sync::{Notify, watch};
 
 use super::session::Session;
+use crate::library::Availability;
 
 /// What a supervisor knows of its connection.
 #[derive(Clone, Default)]
@@ -61,12 +62,25 @@ pub(super) struct Node {
     pub(super) resubscribe: Notify,
     /// Set when it has no slots any more.
     pub(super) retired: watch::Sender<bool>,
+    pub(super) library: Availability,
 }
 
 impl Node {
     pub(super) fn new(owner: Owner, name: String) -> Self {
         let (states, has_scopes, took_write, health, paused_until, resubscribe, retired) = Default::default();
-        Self { owner, name, states, has_scopes, took_write, health, paused_until, resubscribe, retired }
+        let library = Availability::default();
+        Self {
+            owner,
+            name,
+            states,
+            has_scopes,
+            took_write,
+            health,
+            paused_until,
+            resubscribe,
+            retired,
+            library,
+        }
     }
 
     pub(super) fn state(&self, role: Role) -> State {

@@ -16,20 +16,30 @@ use crate::resp::Value;
 use crate::script::{APPLY_POOL, GROW_POOL, Script};
 
 /// The commands for one pool.
-pub(super) struct Commands {
-    pub(super) link: Arc<Link>,
-    pub(super) keys: PoolKeys,
-    pub(super) receipt: Arc<Receipt>,
+#[derive(Clone)]
+pub(crate) struct Commands {
+    pub(crate) link: Arc<Link>,
+    pub(crate) keys: PoolKeys,
+    pub(crate) receipt: Arc<Receipt>,
+    /// Whether its syncs leave an [offer](ponos_pool_model::pool::worker::offer).
+    pub(crate) takes_pushes: bool,
 }
 
 /// The arguments of the script in `lua/pool`.
 pub(crate) fn arguments(keys: &PoolKeys, now: u64, commands: &[&Arc<Command>]) -> Args {
+    encode(keys, now, commands, false)
+}
+
+fn encode(keys: &PoolKeys, now: u64, commands: &[&Arc<Command>], takes_pushes: bool) -> Args {
     let (mut args, mut encoded) = (Args::default(), Vec::new());
     args.push(&keys.channel);
     args.push_number(now);
     for command in commands {
         encoded.clear();
         command.write(&mut encoded);
+        if matches!(***command, Command::Sync(_)) {
+            takes_pushes.write(&mut encoded);
+        }
         args.push(&encoded);
     }
     args
@@ -70,7 +80,7 @@ impl BatchKind for Commands {
     fn pack(&self, commands: &[&Arc<Command>]) -> ((bool, Mark), Args) {
         (
             (commands.iter().any(|command| command.needs_storage()), self.receipt.last()),
-            arguments(&self.keys, self.link.now(), commands),
+            encode(&self.keys, self.link.now(), commands, self.takes_pushes),
         )
     }
 

@@ -58,19 +58,10 @@ pub(super) struct RedisPool {
 }
 
 impl RedisPool {
-    pub(super) fn new(
-        link: Arc<Link>,
-        keys: PoolKeys,
-        receipt: Arc<Receipt>,
-        listener: Weak<dyn PoolListener>,
-    ) -> Self {
-        let batcher = || {
-            Batcher::new(
-                link.clone(),
-                Commands { link: link.clone(), keys: keys.clone(), receipt: receipt.clone() },
-            )
-        };
+    pub(super) fn new(commands: Commands, listener: Weak<dyn PoolListener>) -> Self {
+        let batcher = || Batcher::new(commands.link.clone(), commands.clone());
         let (growing, others) = (batcher(), batcher());
+        let Commands { link, keys, receipt, .. } = commands;
         Self {
             link,
             keys,

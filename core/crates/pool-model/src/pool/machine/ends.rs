@@ -40,7 +40,9 @@ impl Machine<'_> {
             Ending::GiveUp if !task.head.cancelled => self.give_up(task, Cause::Failed),
             Ending::Open if !task.head.cancelled => self.set_state(&mut task, State::Open, end.at, 0),
             ending => {
-                task.head.starts = task.head.starts.saturating_sub((ending == Ending::Unstarted).into());
+                if ending == Ending::Unstarted {
+                    self.undo_start(&mut task);
+                }
                 self.requeue(task, end.at);
             }
         }

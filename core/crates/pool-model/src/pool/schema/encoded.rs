@@ -27,7 +27,8 @@ pub(super) fn all() -> Vec<(String, Value)> {
         ("Queue", Queue::layout()),
         ("Served", Served::layout()),
         ("Tally", Tally::layout()),
-        ("HEAD_COUNTERS_AND_FLAGS", range::<Head>("crashes", "counts_for_pool")),
+        ("HEAD_COUNTERS", range::<Head>("crashes", "has_followers")),
+        ("HEAD_COUNTERS_AND_FLAGS", range::<Head>("crashes", "key_limit")),
         ("SYNCED_END", range::<Synced>("signals", "given_up")),
     ];
     let values = values.map(|(name, bytes)| (format!("Encoded.{name}"), bytes.to_vec()));

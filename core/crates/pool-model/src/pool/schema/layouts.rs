@@ -4,8 +4,8 @@ use super::Value;
 use super::fields::{field, lengths_only, range, undecoded};
 use crate::pool::checkpoint::{Checkpoint, Restart, Seen, StepFailure, Summary};
 use crate::pool::command::{
-    Accept, Add, Claim, Claimed, Command, Declare, End, Import, Leave, Open, Post, Receive, Record, Report,
-    Resume, Row, Signal, Swept, Sync, Synced, Tick, Write,
+    Accept, Add, Claim, Claimed, Command, Declare, End, Import, Leave, Open, Post, Pushed, Receive, Record,
+    Report, Resume, Row, Signal, Swept, Sync, Synced, Tick, Write,
 };
 use crate::pool::inspect::archive::{Archive, Archived};
 use crate::pool::inspect::attempts::Failure;
@@ -18,6 +18,7 @@ use crate::pool::records::{
 };
 use crate::pool::wire::Wire;
 use crate::pool::wire::layout::{BLOB, BYTE, NAME, U16, U32, U64, WORKER};
+use crate::pool::worker::offer::Offer;
 
 /// The first byte of a key, as a string.
 const LETTER: &str = "c1";
@@ -35,7 +36,7 @@ pub(super) fn all() -> Vec<(String, Value)> {
     let mut layouts = Vec::from(records! {
         Account AgeCursor Bounds Checkpoint Extension Failure Head Header Holder Inbox Line Member Merged Queue Retention
         Restart Schedule Seat Seen Served Session Settings Share Spec Summary Tally
-        Archive Archived DeadLetter OnDead Origin StepFailure Demand Pace
+        Archive Archived DeadLetter OnDead Origin StepFailure Demand Pace Offer
         Accept Add Claim Declare End Leave Open Post Receive Record Report Resume Row Signal Swept Sync Synced Tick Write
     });
     let arguments = Command::fields().into_iter().filter(|(name, _)| !UNSUPPORTED_ARGUMENTS.contains(name));
@@ -117,7 +118,7 @@ fn parts_of_records() -> Vec<(&'static str, String)> {
     let plain_head_end = [
         undecoded(&range::<Head>("crashes", "has_followers")),
         field::<Head>("discards"),
-        undecoded(&range::<Head>("key_limit", "counts_for_pool")),
+        range::<Head>("key_limit", "counts_for_pool"),
         field::<Head>("group"),
         undecoded(&lengths_only(&field::<Head>("spec"))),
         spec_start,
@@ -144,10 +145,11 @@ fn parts_of_records() -> Vec<(&'static str, String)> {
         ("HEAD_START", range::<Head>("state", "failures")),
         ("HEADER_UP_TO_ROUTED", header_start.concat()),
         ("IMPORTED_TASK", range::<Import>("id", "head")),
-        ("NEW_HEAD_END", RAW.to_owned() + &range::<Head>("group", "spec")),
+        ("NEW_HEAD_END", RAW.to_owned() + &range::<Head>("counts_for_pool", "spec")),
         ("PLAIN_ADD", plain_add.concat()),
         ("PLAIN_HEAD_END", plain_head_end.concat()),
         ("PLAIN_TALLY", plain_tally),
+        ("PUSHED_START", BYTE.to_owned() + &range::<Pushed>("worker", "capacity")),
         ("SPEC_UP_TO_ROUTING", spec_routing.concat()),
     ]
 }

@@ -4,7 +4,7 @@ use ponos_model::handler::suspect;
 
 use super::Value;
 use crate::pool::checkpoint::{self, CheckpointKind, CheckpointState};
-use crate::pool::command::{Command, Ending, Notice, OnTaken, Reply};
+use crate::pool::command::{Command, Ending, MAX_UNCONFIRMED_PUSHES, Notice, OnTaken, Reply};
 use crate::pool::durable::mailbox;
 use crate::pool::inspect::log;
 use crate::pool::keys::{self, Timer, letter, merged, part};
@@ -12,6 +12,7 @@ use crate::pool::produce::origin::{self, Relation};
 use crate::pool::records::{self, Cause, Hold, InBatch, KeyLimit, Routing, State};
 use crate::pool::store::{self, Table};
 use crate::pool::wire::Wire;
+use crate::pool::worker::offer;
 use crate::pool::{self, constants, format2, history, machine, task};
 
 /// Pairs of a constant's name and its value.
@@ -53,6 +54,7 @@ const BYTE_STRINGS: &[Group<&[u8]>] = &[
             ("CANCELLED", checkpoint::CANCELLED.as_bytes()),
             ("CANCEL_SIGNAL", checkpoint::CANCEL_SIGNAL.as_bytes()),
             ("EXPIRED", checkpoint::EXPIRED.as_bytes()),
+            ("WORKFLOW", checkpoint::WORKFLOW.as_bytes()),
             ("MESSAGE_INFIX", mailbox::MESSAGE_INFIX.as_bytes()),
             ("DEAD_LETTER_INFIX", origin::DEAD_LETTER_INFIX.as_bytes()),
             ("DEFAULT_GROUP", task::DEFAULT_GROUP.as_bytes()),
@@ -70,6 +72,9 @@ const PUBLIC_NUMBERS: &[(&str, u64)] = &[
     ("LOG_BYTES", log::LOG_BYTES as u64),
     ("MAX_BYTES", checkpoint::MAX_BYTES as u64),
     ("MAX_CHECKPOINTS", checkpoint::MAX_CHECKPOINTS as u64),
+    ("MAX_PUSHED_BODY_BYTES", offer::MAX_PUSHED_BODY_BYTES as u64),
+    ("MAX_SILENCE_MS", offer::MAX_SILENCE_MS),
+    ("MAX_UNCONFIRMED_PUSHES", MAX_UNCONFIRMED_PUSHES as u64),
     ("UPGRADE_DELAY_MS", machine::UPGRADE_DELAY_MS),
     ("SUSPECTS", records::SUSPECTS as u64),
     ("TASKS_PER_SWEEP", machine::TASKS_PER_SWEEP as u64),

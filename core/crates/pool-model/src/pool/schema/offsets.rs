@@ -84,6 +84,7 @@ fn bytes_in_front() -> Vec<(&'static str, usize)> {
         ("BEHIND_U32", COUNT_BYTES),
         ("BEHIND_U64", NUMBER_BYTES),
         ("GROUP_IN_TURN_ENTRY", TAG_BYTES + NAME_LENGTH_BYTES + TAG_BYTES),
+        ("HEAD_END", distance::<Head>("state", "crashes")),
         ("HEAD_END_HAS_FOLLOWERS", distance::<Head>("crashes", "has_followers")),
         ("HEAD_END_HAS_PARTS", distance::<Head>("crashes", "has_parts")),
         ("HEAD_END_KEY_LIMIT", distance::<Head>("crashes", "key_limit")),

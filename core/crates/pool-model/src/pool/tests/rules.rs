@@ -2,8 +2,10 @@
 
 use bytes::Bytes;
 
-use super::super::checkpoint::Seen;
-use super::super::command::{Add, Claim, Command, End, Ending, Leave, Notice, Open, Reply, Signal, Sync};
+use super::super::checkpoint::{Seen, WORKFLOW};
+use super::super::command::{
+    Add, Claim, Command, End, Ending, Leave, Notice, Open, Reply, Signal, Sync, Write,
+};
 use super::super::keys;
 use super::super::machine::{Applied, apply};
 use super::super::records::{Member, Routing, SUSPECTS, Served, Session, Settings, Spec, State};
@@ -234,5 +236,58 @@ fn a_task_waits_only_if_its_run_has_seen_all_updates_and_the_engine_has_all_its_
         assert_eq!(pool.state("a"), state);
         pool.apply(signal("while it waits"));
         assert_eq!(pool.claim(1, 1), "a");
+    }
+}
+
+/// A pool with one worker, in which a task may start once a minute.
+fn with_slow_rate() -> Pool {
+    let mut pool = Pool::new(1);
+    let rate = Some(Rate { count: 1, per: 60_000, burst: 1 });
+    pool.limit(keys::kind_limit("kind"), Limit { rate, ..Limit::default() });
+    pool
+}
+
+#[test]
+fn a_task_that_goes_back_unstarted_returns_its_start_to_the_rate() {
+    let mut pool = with_slow_rate();
+    pool.add(&spec(), "a b");
+    assert_eq!(pool.claim(1, 9), "a");
+    pool.0.now += 100;
+    let end = End { ending: Ending::Unstarted, ..pool.end("a") };
+    assert_eq!(pool.sync(1, 9, vec![end]), "a");
+    let end = End { ending: Ending::Requeue, ..pool.end("a") };
+    assert_eq!(pool.sync(1, 9, vec![end]), "", "a handler has seen this start");
+}
+
+#[test]
+fn a_start_is_not_returned_once_a_later_one_has_had_its_time() {
+    let mut pool = with_slow_rate();
+    pool.add(&spec(), "a b");
+    assert_eq!(pool.claim(1, 9), "a");
+    pool.0.now += 60_000;
+    assert_eq!(pool.claim(1, 9), "b");
+    let end = End { ending: Ending::Unstarted, ..pool.end("a") };
+    assert_eq!(pool.sync(1, 9, vec![end]), "");
+}
+
+#[test]
+fn a_workflow_counts_once_for_a_rate_and_any_other_function_at_each_waking() {
+    for (declaration, starts) in [(WORKFLOW, ["a b", "a c", "a"]), ("1", ["b", "c", "a"])] {
+        let mut pool = with_slow_rate();
+        pool.add(&spec(), "a b c");
+        assert_eq!(pool.claim(1, 9), "a");
+        let (claim, part) = (pool.end("a").claim, keys::part::COMPENSATES.into());
+        pool.apply(Command::Write(Write { claim, part, value: declaration.into() }));
+        let signal = Signal { token: "token".into(), id: "a".into(), name: "go".into(), ..Signal::default() };
+        pool.apply(Command::Signal(signal));
+        for wanted in starts {
+            if pool.state("a") == State::Running {
+                let (at, value) = (pool.0.now + 1_000, Seen { count: 1, updates: 1 }.encode());
+                pool.sync(1, 0, vec![End { ending: Ending::Wait, at, value, ..pool.end("a") }]);
+                assert_eq!(pool.state("a"), State::Waiting);
+            }
+            pool.0.now += 60_000;
+            assert_eq!(pool.claim(1, 9), wanted, "{declaration}");
+        }
     }
 }

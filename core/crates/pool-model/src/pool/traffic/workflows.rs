@@ -78,6 +78,8 @@ impl Traffic {
         let value = if part == part::STEP_FAILURE {
             let retried_step = if self.one_in(3) { "".into() } else { self.checkpoint_name() };
             StepFailure { retried_step, at: self.now, error: self.value() }.encode()
+        } else if part == part::COMPENSATES && !self.one_in(3) {
+            crate::pool::checkpoint::WORKFLOW.into()
         } else {
             claim.fence.encode()
         };

@@ -35,7 +35,7 @@ commands[<Command.Pass>] = function(command)
   local may_move = task.cancelled == 0 and task.group == group_of(task.spec.tenant)
   if not (is_active and machine.serves(worker, task.spec) and may_move) then return '<Reply.Conflict>' end
   put_part(task, '<Part.DECLINED>', (get(parts_of(task) .. '<Part.DECLINED>') or '') .. task.worker)
-  task.starts = max(0, task.starts - 1)
+  machine.undo_start(task)
   local has_own_queue = task.spec.routing >= <Routing.Keyed> or upgrade(<OPTIONAL_UPGRADE_DELAY_MS>)
   set_state(task, <State.Ready>, rank_of(task), has_own_queue and worker)
   if not has_own_queue then include(notices, '<Notice.Wake>' .. worker) end

@@ -109,7 +109,8 @@ local function start(task, worker)
     set_state(task, <State.Held>, task.at)
     return wait_for_limit(key_limit_of(task), time)
   end
-  task.fence, task.starts = stamp(), min(task.starts + 1, <U32_MAX>)
+  task.fence = stamp()
+  machine.count_start(task)
   set_state(task, <State.Running>, now, worker)
   report(synced.claimed, task)
   return task.size

@@ -1,7 +1,7 @@
 -- The twin of the model's machine/worker/fronts.rs.
 
 -- The merged classes of this call by their numbers, and by class those that cover it.
-local by_number, covers = {}, {}
+--#state by_number, covers = {}, {}
 
 function machine.merged_class(queue_prefix, serial)
   by_number[serial] = by_number[serial] or class_by(pack('<Layout.MERGED_CLASS>', #queue_prefix, queue_prefix, <Mode.MERGED>, 0, serial))

@@ -1,17 +1,19 @@
 -- The twin of the model's machine/worker/membership.rs.
 
 local function session_of(worker)
-  local last, draining, suspects, group, idle = record('<Session>', get('<Key.SESSION>' .. worker))
-  return last and { number = last, draining = draining, suspects = suspects, group = group, idle = idle }
+  local stored = get('<Key.SESSION>' .. worker)
+  local last, draining, suspects, group, idle, behind = record('<Session>', stored)
+  return last and { number = last, draining = draining, suspects = suspects, group = group, idle = idle, offer = sub(stored, behind) }
 end
 
 -- The first page of the idle workers of each group, until a session changes.
-local first_idle = {}
+--#state first_idle = {}
 
 local function save_session(worker, session)
   if next(first_idle) then first_idle = {} end
   local group, idle = session.group, session.idle
-  put('<Key.SESSION>' .. worker, pack('<Session>', session.number, session.draining, session.suspects, #group, group, #idle, idle))
+  put('<Key.SESSION>' .. worker,
+    pack('<Session><Layout.RAW>', session.number, session.draining, session.suspects, #group, group, #idle, idle, session.offer))
 end
 
 local function set_busy(worker, session)
@@ -94,7 +96,7 @@ end
 commands[<Command.Join>] = function(command)
   local worker, member = sub(command, <Offset.BEHIND_TAG>, <Size.TAG_AND_U64>), sub(command, <Offset.BEHIND_TAG_AND_U64>)
   if session_of(worker) then return '<Reply.Done>' end
-  save_session(worker, { number = 0, draining = 0, suspects = 0, group = read('<Layout.NAME>', member), idle = '' })
+  save_session(worker, { number = 0, draining = 0, suspects = 0, group = read('<Layout.NAME>', member), idle = '', offer = '' })
   put_listed('<Key.MEMBERS>' .. worker, member)
   machine.each_kind(member, function(kind, served) put('<Key.SERVED>' .. worker .. kind, served) end)
   call('ZADD', HEARTBEATS, ARGV[2], worker)
@@ -151,6 +153,7 @@ local function end_runs(command, at, count)
     local each = { read('<End>', command, at) }
     ends[index], keys[index], at = each, '<Key.HEAD>' .. each[<End.claim>], each[#each]
   end
+  for index = 1, count > 0 and machine.has_archive() and count or 0 do keys[count + index] = '<Key.BODY>' .. ends[index][<End.claim>] end
   prefetch(keys)
   for index = 1, count do
     local fence, lingers = ends[index][<Claim.fence>], ends[index][<End.lingers>]
@@ -182,9 +185,9 @@ local function read_signals(worker, signalled)
   synced.more = synced.more or #signals == <SIGNALS_PER_SYNC>
 end
 
-local function encode_synced(keeps_time, draining)
+local function encode_synced(tag, keeps_time, draining)
   local reply, keys = synced, {}
-  local out = { '<Reply.Synced>' .. pack('<Synced>', header.stamp, reply.signalled, header.due, header.members, header.routed,
+  local out = { tag .. pack('<Synced>', header.stamp, reply.signalled, header.due, header.members, header.routed,
     header.done, header.dead, keeps_time and 1 or 0, draining, reply.more and 1 or 0, #reply.claimed) }
   for at, task in ipairs(reply.claimed) do keys[at] = '<Key.BODY>' .. task.id end
   prefetch(keys)
@@ -204,8 +207,10 @@ commands[<Command.Sync>] = function(command)
     read('<Sync>', command, <Offset.BEHIND_TAG>)
   local session = session_of(worker)
   if not session or session.number < confirmed then return '<Reply.Fenced>' end
+  local crossed = crossed_pushes(session.offer, session.number, serial, recovers)
+  serial, free, running = serial + crossed, max(0, free - crossed), running + crossed
   if serial <= session.number then return '<Reply.Conflict>' end
-  session.number = serial
+  session.number, session.offer = serial, ''
   set_busy(worker, session)
   end_runs(command, at, ends)
   if session.draining == 0 then
@@ -217,7 +222,9 @@ commands[<Command.Sync>] = function(command)
   if recovers == 1 then recover(worker, seen) end
   machine.claim(worker, profile, session, capacity)
   if capacity.tasks > 0 and not synced.more then
-    local load = floor((running + free - capacity.tasks) * <LOAD_SCALE> / max(weight, 1))
+    running = running + free - capacity.tasks
+    if takes_pushes(command) then session.offer = new_offer(next_history(get('<History.KEY>')), capacity.tasks, running, weight, 0) end
+    local load = floor(running * <LOAD_SCALE> / max(weight, 1))
     session.idle, session.suspects =
       '<Key.IDLE>' .. name(session.group) .. pack('<Layout.IDLE_LOAD_AND_STAMP>', load, stamp()) .. worker, capacity.suspects
     insert(session.idle)
@@ -226,5 +233,5 @@ commands[<Command.Sync>] = function(command)
   local may_unmerge = extension.epoch > 0 and floor(extension.epoch / 1000) + <MIN_MERGED_MS> <= now
   if may_unmerge and #synced.claimed == 0 and not range('<State.Ready>', '1')[1] then machine.unmerge() end
   read_signals(worker, signalled)
-  return encode_synced(header.timekeeper == worker, session.draining)
+  return encode_synced(synced_tag(crossed, worker, serial, free), header.timekeeper == worker, session.draining)
 end

@@ -1,6 +1,4 @@
 //! Limits: what they count, when they block a start, and how what they have held back is released.
-//!
-//! Rates follow the generic cell rate algorithm (ITU-T I.371): only the time of the next even start is stored.
 
 use bytes::Bytes;
 
@@ -47,9 +45,6 @@ impl Machine<'_> {
                 }
                 if account.waiting.saturating_add_signed(waiting) == 0 {
                     self.note_empty_queue(&name, running < 0 || bounds.interval > 1);
-                }
-                if from == State::Ready && running > 0 && bounds.interval > 0 {
-                    account.next = account.next.max(self.now * 1_000) + bounds.interval;
                 }
             }
             account.waiting = account.waiting.saturating_add_signed(waiting);

@@ -3,3 +3,4 @@
 pub(super) mod limits;
 pub(super) mod moves;
 pub(super) mod operator;
+pub(super) mod rates;

@@ -70,7 +70,7 @@ impl Machine<'_> {
         let declined = self.get(&keys::parts(&task).then(part::DECLINED)).unwrap_or_default();
         let declined = declined.to_vec().number(task.head.worker);
         self.put_part(&mut task, part::DECLINED, declined.into());
-        task.head.starts = task.head.starts.saturating_sub(1);
+        self.undo_start(&mut task);
         let rank = crate::pool::machine::states::rank(&task);
         if matches!(task.spec.routing, Routing::Keyed | Routing::Resident)
             || self.upgrade(OPTIONAL_UPGRADE_DELAY_MS)
