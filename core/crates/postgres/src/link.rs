@@ -178,7 +178,7 @@ impl Link {
         self.queries.get().filter(|_| traffic == Traffic::Queries).unwrap_or(&self.commits)
     }
 
-    fn connections(&self) -> impl Iterator<Item = &Connection> {
+    pub(crate) fn connections(&self) -> impl Iterator<Item = &Connection> {
         [&self.commits].into_iter().chain(self.queries.get())
     }
 

@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicBool, AtomicI32, AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures_util::future::{OptionFuture, join};
+use futures_util::future::{OptionFuture, join, select_ok};
 use parking_lot::Mutex;
 use ponos_applier::server::{
     Commit, Continuity, Fetched, Insert, Inserted, Need, Poll, Polled, Purpose, Requests, Server, Submitted,
@@ -16,8 +16,8 @@ use ponos_store::backend::Reply;
 use ponos_store::notice::{self, Notice};
 
 use crate::calls::Calls;
+use crate::connection::Connection;
 use crate::database::Database;
-use crate::link::Traffic;
 use crate::test_clock::TestClock;
 use crate::{migration, schema};
 
@@ -32,6 +32,10 @@ const LAST_TOKEN: &str = "SELECT numbers[4] FROM ponos.read_rows('{}', '{}', '{}
 fn has_pushed_reply(message: &Bytes) -> bool {
     notice::decode(message.clone())
         .is_some_and(|notices| notices.iter().find_map(Notice::pushed_reply).is_some())
+}
+
+fn unknown_position() -> Error {
+    Error::unavailable("another server may take the writes")
 }
 
 /// One client's use of a schema.
@@ -164,23 +168,27 @@ impl Postgres {
     }
 
     async fn position(&self) -> Result<u64> {
-        let unknown = || Error::unavailable("another server may take the writes");
-        let link = self.database.connector.open_link();
         let direct =
             self.database.listener.connection().filter(|_| time::awake() < *self.polled.lock() + MAX_PAUSE);
-        let connection = direct
-            .as_deref()
-            .or_else(|| Some(link.as_ref()?.connection(Traffic::Commits)))
-            .ok_or_else(unknown)?;
+        if let Some(direct) = direct {
+            return self.position_by(&direct).await;
+        }
+        let link = self.database.connector.open_link().ok_or_else(unknown_position)?;
+        // The commit that stands still may be this client's own, and a query may be long. So it asks on each connection.
+        let questions = link.connections().map(|connection| Box::pin(self.position_by(connection)));
+        Ok(select_ok(questions).await?.0)
+    }
+
+    async fn position_by(&self, connection: &Connection) -> Result<u64> {
         let obstacles = self.database.obstacles(connection).await?;
         if let Some(transaction) = obstacles.blocking_transaction() {
             return Ok(transaction);
         }
         if obstacles.may_be_replaced() {
-            return Err(unknown());
+            return Err(unknown_position());
         }
         let row = connection.ask(&schema::expand(LAST_TOKEN, &self.database.schema)).await?;
-        row.try_get(0).map(i64::cast_unsigned).map_err(|_| unknown())
+        row.try_get(0).map(i64::cast_unsigned).map_err(|_| unknown_position())
     }
 }
 
