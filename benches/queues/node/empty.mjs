@@ -58,7 +58,8 @@ async function serverSeconds(port) {
 async function lone(port, queue, count) {
   let started = () => {};
   await queue.work(AT_ONCE, async () => started());
-  const runOne = () => Promise.all([new Promise((resolve) => (started = resolve)), queue.enqueue(payload(100))]);
+  const runOne = () =>
+    Promise.all([new Promise((resolve) => (started = resolve)), queue.enqueue(payload(100))]);
   for (let left = WARM_UP; left > 0; left -= 1) await runOne();
   const before = await serverSeconds(port);
   for (let left = count; left > 0; left -= 1) {

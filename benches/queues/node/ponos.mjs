@@ -12,7 +12,8 @@ export async function connect(port, name) {
     enqueueWith: (data, id, priority) => pool.enqueue("work", data, { taskId: id, priority }),
     limit: (running) => pool.limitKind("work", { running }),
     caller: async () => async (data) => (await pool.enqueue("work", data)).result(),
-    work: (concurrency, handler) => pool.work({ work: (job) => handler(job.payload) }, { concurrency, ...RETENTION }),
+    work: (concurrency, handler) =>
+      pool.work({ work: (job) => handler(job.payload) }, { concurrency, ...RETENTION }),
     close: () => client.close(),
   };
 }

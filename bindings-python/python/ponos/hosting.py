@@ -10,6 +10,7 @@ import time
 from collections.abc import Awaitable
 from typing import Any, TypeVar
 
+from ._ponos import process_generation
 from .adding import AddingTask, finish_enqueues, wait_for_enqueues
 from .calls import Job
 from .codec import Codec, known

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use futures_util::future::try_join_all;
 use ponos::model::pool::keys;
-use ponos::pool::{Handlers, Job, Pool, Task, TaskState, WorkOptions, Worker};
+use ponos::pool::{Handlers, Job, Pool, Task, TaskState, Whose, WorkOptions, Worker};
 use ponos::{Error, Ponos, Result};
 use ponos_test_support::{Proxy, RedisServer, patient, soon, until};
 
@@ -44,6 +44,27 @@ async fn a_worker_that_has_just_frozen_has_the_task_and_one_that_is_silent_has_n
     assert_eq!(state(&pool.enqueue("wait", "").await?).await?, TaskState::Running);
     set_heartbeat("-2000");
     assert_eq!(state(&pool.enqueue("wait", "").await?).await?, TaskState::Queued);
+    Ok(())
+}
+
+#[tokio::test]
+async fn pushes_that_have_piled_up_are_claimed_again_but_for_the_first() -> Result<()> {
+    let server = RedisServer::start();
+    let (pool, proxy) = (open(&patient(&server.url())).await?, Proxy::start(server.port()).await);
+    let _worker = idle_worker(&patient(&proxy.url()), &server).await?;
+    proxy.freeze();
+    let heartbeat = "redis.call('ZADD', KEYS[1], 1000 + redis.call('TIME')[1] * 1000, redis.call('ZRANGE', KEYS[1], 0, 0)[1])";
+    let mut pushed = Vec::new();
+    for _ in 0..2 {
+        tokio::time::sleep(std::time::Duration::from_millis(500)).await;
+        let _ = server.command(&["EVAL", heartbeat, "1", "ponos:{p}:w:p:h"]);
+        pushed.push(pool.enqueue("wait", "").await?);
+    }
+    pool.pause(&Whose::Pool).await?;
+    assert_eq!(state(&pushed[1]).await?, TaskState::Running);
+    proxy.thaw();
+    super::reaches(&pushed[1], TaskState::Queued).await?;
+    assert_eq!(state(&pushed[0]).await?, TaskState::Running);
     Ok(())
 }
 

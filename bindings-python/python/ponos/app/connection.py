@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Generic, TypeVar
 from urllib.parse import quote, unquote
 
-from .._ponos import process_generation
+from .. import hosting
 
 C = TypeVar("C")
 P = TypeVar("P")
@@ -61,7 +61,7 @@ class PinnedUrls:
 
 
 def _key_of(url: str) -> tuple[int, str]:
-    return (process_generation(), url)
+    return (hosting.process_generation(), url)
 
 
 class Shared(Generic[T]):
@@ -110,5 +110,5 @@ class Shared(Generic[T]):
         """Forgets what this process has opened, and returns it to be closed."""
         opened, self._opened = self._opened, {}
         self._last = None
-        own = [future for (process, _), future in list(opened.items()) if process == process_generation()]
+        own = [future for (process, _), future in list(opened.items()) if process == hosting.process_generation()]
         return [future.result() for future in own if future.exception() is None]

@@ -17,6 +17,9 @@ use super::runner::{Runner, State};
 /// For how long a worker waits for pushes that the reply to its sync has overtaken.
 const MAX_PUSH_DELAY: Duration = Duration::from_millis(100);
 
+/// Pushes that have piled up, in a frozen process or on the network, may start closer together than their claims by this time.
+const MAX_BUNCHING_MS: i64 = 50;
+
 impl Runner {
     /// Starts pushed tasks also while the scheduler waits for a reply.
     pub(super) async fn follow_pushes(self: &Arc<Self>) -> Infallible {
@@ -46,6 +49,9 @@ impl Runner {
     pub(super) fn take_pushes(self: &Arc<Self>, state: &mut State) {
         while let Some(Pushed { number, capacity, mut synced, .. }) = state.session.next_push() {
             let is_listed_idle = synced.claimed.len() < capacity as usize;
+            if self.is_bunched(state, synced.stamp) {
+                self.give_back_beyond(0, state, &mut synced.claimed);
+            }
             self.refuse_beyond_capacity(state, &mut synced.claimed);
             let starts = synced.claimed.len();
             self.accept(state, number, synced);
@@ -56,9 +62,21 @@ impl Runner {
         }
     }
 
+    /// Whether a push was far quicker than an earlier one since the last sync. Then their starts could exceed a rate.
+    fn is_bunched(&self, state: &mut State, stamp: u64) -> bool {
+        // Only differences count, so the two clocks need not agree.
+        let delay = self.pool.shared.engine.now() as i64 - (stamp / 1_000) as i64;
+        let longest = state.session.longest_push_delay.get_or_insert(delay);
+        *longest = delay.max(*longest);
+        *longest - delay > MAX_BUNCHING_MS
+    }
+
     /// Its capacity may also have shrunk, because waiting handlers have taken their permits back.
     pub(super) fn refuse_beyond_capacity(&self, state: &mut State, claimed: &mut Vec<Claimed>) {
-        let mut capacity = self.capacity(state);
+        self.give_back_beyond(self.capacity(state), state, claimed);
+    }
+
+    fn give_back_beyond(&self, mut capacity: usize, state: &mut State, claimed: &mut Vec<Claimed>) {
         if claimed.len() <= capacity {
             return;
         }

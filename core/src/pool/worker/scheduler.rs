@@ -328,6 +328,7 @@ impl Runner {
         };
         let state = &mut *self.state.lock();
         self.take_pushes(state);
+        state.session.longest_push_delay = None;
         let has_push_taken_number = state.session.confirmed >= number;
         state.must_sync |= reply.is_err();
         match reply {

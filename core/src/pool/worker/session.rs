@@ -22,6 +22,8 @@ pub(super) struct Session {
     pub(super) signalled: u64,
     /// The [pushed replies](super::pushes) that it has not taken yet.
     pub(super) pushes: VecDeque<Pushed>,
+    /// The longest time from a claim to the taking of its push, since its last own sync was answered. It includes the error of its clock.
+    pub(super) longest_push_delay: Option<i64>,
     /// The fence of the last recovered claim, while there may be more.
     pub(super) recovered: Option<u64>,
     /// The sizes of its claims with large bodies, by fence. The end of a task copies its body to the archive.

@@ -150,14 +150,17 @@ local function rates_of(task)
 end
 
 local function resumes_workflow(task)
-  return task.starts > 0 and task.has_parts == 1 and get(parts_of(task) .. '<Part.COMPENSATES>') == '<Task.WORKFLOW>'
+  local has_run = task.starts > 0 and task.fence > task.order
+  return has_run and task.has_parts == 1 and get(parts_of(task) .. '<Part.COMPENSATES>') == '<Task.WORKFLOW>'
 end
 
-function machine.resumes_under_rate(task) return rates_of(task) and resumes_workflow(task) end
+local function first_rank(task) return task.order + (<MAX_PRIORITY> - task.spec.priority) * <PRIORITY_AGEING_MICROS> end
+
+function machine.rank_of_waking(task) return rates_of(task) and resumes_workflow(task) and first_rank(task) end
 
 function machine.count_start(task)
   local rates = rates_of(task)
-  for at = 1, rates and not resumes_workflow(task) and #rates or 0 do
+  for at = 1, rates and not (task.at == first_rank(task) and resumes_workflow(task)) and #rates or 0 do
     local each = rates[at]
     each.next = max(each.next, now * 1000) + each.bounds.interval
   end

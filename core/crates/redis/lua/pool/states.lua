@@ -123,9 +123,7 @@ end
 local function enter(task)
   local state = task.state
   local kept = state == <State.Running> and rank_of(task)
-  if task.starts > 0 and machine.resumes_under_rate(task) then
-    kept = task.order + (<MAX_PRIORITY> - task.spec.priority) * <PRIORITY_AGEING_MICROS>
-  end
+  if kept or state == <State.Waiting> then kept = machine.rank_of_waking(task) or kept end
   task.since = state == <State.New> and floor(task.order / 1000) or TIMED[state] and min(task.at, now) or now
   if not has_line(task) then return make_ready(task, kept or rank_of(task)) end
   local key = line_of(task.spec)

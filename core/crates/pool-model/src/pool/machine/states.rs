@@ -136,8 +136,7 @@ impl Machine<'_> {
     pub(super) fn enter(&mut self, mut task: Task) {
         // A task that a deploy or a crash has cut short keeps its place.
         let kept = (task.head.state == State::Running).then(|| rank(&task));
-        let first_rank = task.head.order + rank_offset(task.spec.priority);
-        let kept = self.resumes_under_rate(&task).then_some(first_rank).or(kept);
+        let kept = self.rank_of_waking(&task).or(kept);
         task.head.since = match task.head.state {
             State::New => task.head.order / 1_000,
             state if state.is_timed() => task.head.at.min(self.now),

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::super::checkpoint::{Seen, WORKFLOW};
+use super::super::checkpoint::{Restart, Seen, WORKFLOW};
 use super::super::command::{
     Add, Claim, Command, End, Ending, Leave, Notice, Open, Reply, Signal, Sync, Write,
 };
@@ -289,5 +289,23 @@ fn a_workflow_counts_once_for_a_rate_and_any_other_function_at_each_waking() {
             pool.0.now += 60_000;
             assert_eq!(pool.claim(1, 9), wanted, "{declaration}");
         }
+    }
+}
+
+#[test]
+fn a_workflow_counts_for_a_rate_after_again_and_after_a_postponement() {
+    for (ending, wait, value) in
+        [(Ending::Again, 0, Restart::default().encode()), (Ending::Requeue, 1_000, Default::default())]
+    {
+        let mut pool = with_slow_rate();
+        pool.add(&spec(), "a");
+        assert_eq!(pool.claim(1, 9), "a");
+        let (claim, part) = (pool.end("a").claim, keys::part::COMPENSATES.into());
+        pool.apply(Command::Write(Write { claim, part, value: WORKFLOW.into() }));
+        pool.sync(1, 0, vec![End { ending, at: pool.0.now + wait, value, ..pool.end("a") }]);
+        pool.0.now += 60_000;
+        assert_eq!(pool.claim(1, 9), "a");
+        pool.add(&spec(), "b");
+        assert_eq!(pool.claim(1, 9), "", "{ending:?}");
     }
 }

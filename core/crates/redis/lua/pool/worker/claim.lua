@@ -109,8 +109,8 @@ local function start(task, worker)
     set_state(task, <State.Held>, task.at)
     return wait_for_limit(key_limit_of(task), time)
   end
-  task.fence = stamp()
   machine.count_start(task)
+  task.fence = stamp()
   set_state(task, <State.Running>, now, worker)
   report(synced.claimed, task)
   return task.size

@@ -187,8 +187,8 @@ impl Machine<'_> {
             self.set_state(&mut task, State::Held, rank, 0);
             self.wait_for_limit(&key_limit, until);
         } else {
-            task.head.fence = self.stamp();
             self.count_start(&mut task);
+            task.head.fence = self.stamp();
             self.set_state(&mut task, State::Running, self.now, worker);
             self.hand_over(&task);
             return Some(task.head.size as usize);
