@@ -77,6 +77,7 @@ __all__ = [
     "named_by_path",
     "note_lost_process",
     "passing_results",
+    "process_generation",
     "refuse_result",
     "restoring",
     "run_in_own_loop",

@@ -274,7 +274,9 @@ class App(Generic[V]):
         """
         hosting.confine_running_loop()
         url = self._urls.get(self.url)
-        return self._async.if_open(url) or await asyncio.wrap_future(self._async.get(url))
+        if (connection := self._async.if_open(url)) is not None:
+            return connection
+        return await asyncio.wrap_future(self._async.get(url))
 
     def open_sync(self) -> Connection[sync.Client, sync.Pool[V]]:
         """As `open`, for code without an event loop."""

@@ -110,5 +110,7 @@ class Shared(Generic[T]):
         """Forgets what this process has opened, and returns it to be closed."""
         opened, self._opened = self._opened, {}
         self._last = None
-        own = [future for (process, _), future in list(opened.items()) if process == hosting.process_generation()]
+        own = [
+            future for (process, _), future in list(opened.items()) if process == hosting.process_generation()
+        ]
         return [future.result() for future in own if future.exception() is None]
