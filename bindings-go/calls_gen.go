@@ -2752,6 +2752,7 @@ func (s *Stream[T]) Reader(ctx context.Context, options ...ReaderOption) (*Reade
 //   - [MaxInFlight]: how many events may be delivered and not acknowledged at the same time. Default: 1,000.
 //   - [Prefetch]: how many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256.
 //   - [ConsumerLease]: how long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s.
+//   - [IfStreamExists]: joins only if the stream exists, and never creates it again. Otherwise the error is [ErrNotFound].
 func (s *Stream[T]) Sink(ctx context.Context, group string, options ...SinkOption) (*Sink[T], error) {
 	read := func(a *answer) *Sink[T] { return &Sink[T]{coded[T]{newHandle(a.handle(), group), s.codec}} }
 	return do(ctx, s.handle, "stream.sink", read, group, named(options))
@@ -3497,6 +3498,8 @@ func (k TaskKind[P, R]) EnqueueAndNotify(ctx context.Context, pool *Pool[any], p
 //     Default: the stored one, or none.
 //   - [SlidingTTL]: a time to live of the whole map that each write renews. Default: the stored one, or none.
 //   - [Persist]: removes the time to live of the whole map.
+//   - [RisingRevisions]: whenever this handle creates the map, the first revision comes from the clock, and is not 1. So
+//     revisions never repeat or fall after a Destroy, an expiry or a loss of the map. Give it in each program that writes.
 func (o opener) Map(ctx context.Context, name string, options ...MapOption) (*Map, error) {
 	codec, given := o.opening(named(options))
 	read := func(a *answer) *Map { return newMap(coded[[]byte]{newHandle(a.handle(), name), codec}) }

@@ -879,8 +879,9 @@ type MergeOption interface {
 
 func (option) isMergeOption() {}
 
-// SinkOption says how a consumer group works. From, Lease, MaxInFlight and Prefetch are those of this consumer. All
-// others belong to the group: its first consumer sets them, and later ones leave them out or give the same.
+// SinkOption says how a consumer group works. From, IfExists, Lease, MaxInFlight and Prefetch are those of this
+// consumer. All others belong to the group: its first consumer sets them, and later ones leave them out or give the
+// same.
 type SinkOption interface {
 	ServeOption
 	isSinkOption()
@@ -913,6 +914,10 @@ func SlidingTTL(d time.Duration) Expiry { return option{"sliding_ttl", unless(d,
 
 // Persist: removes the time to live of the whole map.
 func Persist() Expiry { return option{"persist", true} }
+
+// RisingRevisions: whenever this handle creates the map, the first revision comes from the clock, and is not 1. So
+// revisions never repeat or fall after a Destroy, an expiry or a loss of the map. Give it in each program that writes.
+func RisingRevisions() MapOption { return option{"rising_revisions", true} }
 
 // MaxLen: how many events the stream keeps. Default: the stored limit, or 1,000,000.
 func MaxLen(n int) StreamOption { return option{"max_len", n} }
@@ -1280,6 +1285,9 @@ func Prefetch(n int) SinkOption { return option{"prefetch", n} }
 
 // ConsumerLease: how long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s.
 func ConsumerLease(d time.Duration) SinkOption { return option{"lease", d} }
+
+// IfStreamExists: joins only if the stream exists, and never creates it again. Otherwise the error is [ErrNotFound].
+func IfStreamExists() SinkOption { return option{"if_exists", true} }
 
 // ShareWith: another consumer, usually of another stream, whose Concurrency then limits the handlers of both, in fair
 // shares. Any number can share a limit. Each has its own handler and other options, and is closed by itself. Default: a

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "63a61d6f1e16c3e0"
+var schema = "ed2ba3aa91cffbab"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string

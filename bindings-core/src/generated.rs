@@ -3684,6 +3684,7 @@ impl Options for api::MapOptions {
         ("ttl", None),
         ("sliding_ttl", None),
         ("persist", None),
+        ("rising_revisions", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3694,6 +3695,7 @@ impl Options for api::MapOptions {
             ttl: args.option("ttl")?,
             sliding_ttl: args.option("sliding_ttl")?,
             persist: args.option("persist")?,
+            rising_revisions: args.option("rising_revisions")?,
         })
     }
 }
@@ -4048,6 +4050,7 @@ impl Options for api::ServeOptions {
         ("max_in_flight", None),
         ("prefetch", None),
         ("lease", None),
+        ("if_exists", None),
         ("concurrency", None),
         ("grace", None),
         ("share_with", None),
@@ -4104,6 +4107,7 @@ impl Options for api::SinkOptions {
         ("max_in_flight", None),
         ("prefetch", None),
         ("lease", None),
+        ("if_exists", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -4119,6 +4123,7 @@ impl Options for api::SinkOptions {
             max_in_flight: args.option("max_in_flight")?,
             prefetch: args.option("prefetch")?,
             lease: args.option("lease")?,
+            if_exists: args.option("if_exists")?,
         })
     }
 }

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "63a61d6f1e16c3e0";
+pub(crate) const SCHEMA: &str = "ed2ba3aa91cffbab";
 
 /// The options whose names in Go are more than a change of case.
 pub(crate) const GO_NAMES: &[(&str, &str)] = &[
@@ -149,6 +149,7 @@ pub(crate) const NAMES: &[&str] = &[
     "replay",
     "retries",
     "reuse_id",
+    "rising_revisions",
     "running",
     "scan",
     "schedule_version",

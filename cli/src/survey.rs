@@ -74,6 +74,12 @@ async fn examine(
     Ok(Some((merged(summary, name), problems)))
 }
 
+fn parts_differ(difference: String) -> Problem {
+    let remedy =
+        "repeat the call that has set it, or start a worker or consumer, which makes the parts agree";
+    Problem::new(Severity::Critical, "parts_differ", difference, remedy)
+}
+
 #[boxed]
 async fn of_pool(
     scope: &Scope,
@@ -83,7 +89,12 @@ async fn of_pool(
     let opened = scope.pool_with(&object.name, PoolOptions::default().inspect()).await?;
     let (info, workers) = tokio::try_join!(opened.info(), opened.workers())?;
     let problems = match patience {
-        Some(patience) => doctor::pool::problems(&opened, &object.scope, &info, &workers, patience).await?,
+        Some(patience) => {
+            let mut problems =
+                doctor::pool::problems(&opened, &object.scope, &info, &workers, patience).await?;
+            problems.extend(opened.differences().await?.into_iter().map(parts_differ));
+            problems
+        }
         None => Vec::new(),
     };
     Ok((merged(pool::info(&info), json!({ "workers": workers.len() })), problems))
@@ -98,6 +109,9 @@ async fn of_stream(scope: &Scope, name: &str, patience: Option<Duration>) -> Res
         .ok_or_else(|| ponos::Error::not_found("the stream was deleted"))?;
     let groups = view::stream::examined(&opened, &info).await?;
     let mut problems = Vec::new();
+    if patience.is_some() {
+        problems.extend(opened.differences().await?.into_iter().map(parts_differ));
+    }
     for (group, patience) in groups.iter().filter_map(|(_, details)| details.as_ref().zip(patience)) {
         let own = doctor::group::problems(group, patience);
         let letters = doctor::group::dead_letters(scope, name, group).await?;

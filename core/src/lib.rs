@@ -36,6 +36,7 @@ pub mod map;
 pub mod model;
 #[cfg(feature = "opentelemetry")]
 pub mod otel;
+mod parts;
 pub mod pool;
 #[cfg(feature = "simulation")]
 pub mod simulation;

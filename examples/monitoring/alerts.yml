@@ -103,6 +103,12 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} is down, or does not reach its server"
+      - alert: PonosPartMissing
+        expr: last_over_time(ponos_part_missing[1m]) == 1
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "A part of {{ $labels.pool }}{{ $labels.stream }} does not answer, or has lost its data. The other parts go on"
       # The clients count each loss. The counters of the server show only one that reaches back before the last scrape.
       - alert: PonosWritesLost
         expr: increase(ponos_losses_total[30m]) > 0 or resets(ponos_tasks_enqueued_total[30m]) > 0 or resets(ponos_stream_published_total[30m]) > 0

@@ -184,6 +184,7 @@ impl Client {
     pub async fn map(self, name: String, codec: String, options: MapOptions) -> Result<Map> {
         let scope = options.scope.clone();
         let ttl = object_ttl(options.ttl, options.sliding_ttl, options.persist)?;
+        let has_rising_revisions = options.rising_revisions;
         let options = options.core(codec);
         let map = match scope {
             Some(scope) => self.0.scope(&scope).map_with(&name, options).await?,
@@ -191,6 +192,9 @@ impl Client {
         };
         if let Some(ttl) = ttl {
             map.set_ttl(ttl).await?;
+        }
+        if has_rising_revisions {
+            map.keep_revisions_rising().await?;
         }
         Ok(Map(map))
     }

@@ -74,6 +74,9 @@ pub struct MapOptions {
     /// Removes the time to live of the whole map.
     #[cfg_attr(apigen, go_option = "Expiry")]
     pub persist: bool,
+    /// Whenever this handle creates the map, the first revision comes from the clock, and is not 1. So revisions never repeat or fall
+    /// after a `destroy`, an expiry or a loss of the map. Give it in each program that writes.
+    pub rising_revisions: bool,
 }
 
 /// When and for how long a key is set. Only one condition can be given.

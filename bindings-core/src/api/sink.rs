@@ -31,7 +31,7 @@ pub enum Ordering {
     Total,
 }
 
-/// How a consumer group works. `from`, `lease`, `max_in_flight` and `prefetch` are those of this consumer. All others
+/// How a consumer group works. `from`, `if_exists`, `lease`, `max_in_flight` and `prefetch` are those of this consumer. All others
 /// belong to the group: its first consumer sets them, and later ones leave them out or give the same.
 #[derive(Default)]
 #[cfg_attr(apigen, go_option = "SinkOption")]
@@ -64,6 +64,9 @@ pub struct SinkOptions {
     /// How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s.
     #[cfg_attr(apigen, go_own_name = "ConsumerLease")]
     pub lease: Option<Duration>,
+    /// Joins only if the stream exists, and never creates it again. Otherwise the error is `NotFound`.
+    #[cfg_attr(apigen, go_own_name = "IfStreamExists")]
+    pub if_exists: bool,
 }
 
 /// When an event is delivered again.
@@ -212,6 +215,7 @@ impl SinkOptions {
         };
         (options.ack_wait, options.max_deliver) = (self.ack_wait, self.max_deliver);
         options.dead_letter = self.dead_letter;
+        options.if_exists = self.if_exists;
         options.max_in_flight = self.max_in_flight.unwrap_or(options.max_in_flight);
         options.lease = self.lease.unwrap_or(options.lease);
         options.prefetch = self.prefetch.unwrap_or(options.prefetch);

@@ -296,7 +296,7 @@ impl Stream {
     /// once. If the process dies, other consumers get the events that its handlers were working on. *Cost*:
     /// as `sink`, and a round trip for each acknowledgement; concurrent ones share it.
     #[cfg_attr(apigen, by_hand = "go")]
-    #[cfg_attr(apigen, kotlin_last = "lease share_with")]
+    #[cfg_attr(apigen, kotlin_last = "lease share_with if_exists")]
     pub async fn serve(self, group: String, options: ServeOptions) -> Result<Serving> {
         let serving = self.0.serve_hosted(&group, options.core()?).await?;
         Ok(Serving(Arc::new(serving)))

@@ -374,6 +374,9 @@ public class Client internal constructor(
      * @param slidingTtl A time to live of the whole map that each write renews. Default: the stored one,
      * or none.
      * @param persist Removes the time to live of the whole map.
+     * @param risingRevisions Whenever this handle creates the map, the first revision comes from the
+     * clock, and is not 1. So revisions never repeat or fall after a `destroy`, an expiry or a loss of the
+     * map. Give it in each program that writes.
      */
     public suspend fun <T : Any> map(
         name: String,
@@ -384,6 +387,7 @@ public class Client internal constructor(
         ttl: Duration? = null,
         slidingTtl: Duration? = null,
         persist: Boolean = false,
+        risingRevisions: Boolean = false,
     ): PonosMap<T> {
         val options = listOf<Any?>(
             ordered,
@@ -392,6 +396,7 @@ public class Client internal constructor(
             ttl,
             slidingTtl,
             persist,
+            risingRevisions,
         )
         val answer = handle.call("client.map", name, codec.name, options)
         return PonosMap(answer.asHandle(), codec)
@@ -6623,6 +6628,8 @@ public class Stream<T : Any> internal constructor(
      * deliveries. Default: 256.
      * @param lease How long this consumer keeps its events without a heartbeat, from 1 s to 5 min.
      * Default: 5 s.
+     * @param ifExists Joins only if the stream exists, and never creates it again. Otherwise the error is
+     * [PonosException.NotFound].
      */
     public suspend fun sink(
         group: String,
@@ -6637,6 +6644,7 @@ public class Stream<T : Any> internal constructor(
         maxInFlight: Int? = null,
         prefetch: Int? = null,
         lease: Duration? = null,
+        ifExists: Boolean = false,
     ): Sink<T> {
         val options = listOf<Any?>(
             from?.raw,
@@ -6650,6 +6658,7 @@ public class Stream<T : Any> internal constructor(
             maxInFlight,
             prefetch,
             lease,
+            ifExists,
         )
         val answer = handle.call("stream.sink", group, options)
         return Sink(answer.asHandle(), codec)
@@ -6695,6 +6704,8 @@ public class Stream<T : Any> internal constructor(
      * deliveries. Default: 256.
      * @param lease How long this consumer keeps its events without a heartbeat, from 1 s to 5 min.
      * Default: 5 s.
+     * @param ifExists Joins only if the stream exists, and never creates it again. Otherwise the error is
+     * [PonosException.NotFound].
      * @param concurrency How many events may be processed at the same time. Default: 64.
      * @param grace How long handlers may continue after `close`, before they are cancelled. Default: 10 s.
      * @param shareWith Another consumer, usually of another stream, whose `concurrency` then limits the
@@ -6719,6 +6730,7 @@ public class Stream<T : Any> internal constructor(
         context: CoroutineContext = EmptyCoroutineContext,
         lease: Duration? = null,
         shareWith: Serving? = null,
+        ifExists: Boolean = false,
         handler: suspend (Delivery<T>) -> Unit,
     ): Serving {
         val options = listOf<Any?>(
@@ -6733,6 +6745,7 @@ public class Stream<T : Any> internal constructor(
             maxInFlight,
             prefetch,
             lease,
+            ifExists,
             concurrency,
             grace,
             shareWith?.handle,
@@ -6759,7 +6772,7 @@ public class Stream<T : Any> internal constructor(
         grace: Duration?,
         context: CoroutineContext,
         handler: suspend (Delivery<T>) -> Unit,
-    ): Serving = serve(group, from, topics, order, partitions, ackWait, backoff, maxDeliver, deadLetter, maxInFlight, prefetch, concurrency, grace, context, null, null, handler)
+    ): Serving = serve(group, from, topics, order, partitions, ackWait, backoff, maxDeliver, deadLetter, maxInFlight, prefetch, concurrency, grace, context, null, null, false, handler)
 
     /** The same, for a call that gives its handler by position. */
     public suspend fun serve(
@@ -6779,7 +6792,28 @@ public class Stream<T : Any> internal constructor(
         context: CoroutineContext,
         lease: Duration?,
         handler: suspend (Delivery<T>) -> Unit,
-    ): Serving = serve(group, from, topics, order, partitions, ackWait, backoff, maxDeliver, deadLetter, maxInFlight, prefetch, concurrency, grace, context, lease, null, handler)
+    ): Serving = serve(group, from, topics, order, partitions, ackWait, backoff, maxDeliver, deadLetter, maxInFlight, prefetch, concurrency, grace, context, lease, null, false, handler)
+
+    /** The same, for a call that gives its handler by position. */
+    public suspend fun serve(
+        group: String,
+        from: Start?,
+        topics: List<String>,
+        order: Ordering?,
+        partitions: Int?,
+        ackWait: Duration?,
+        backoff: List<Duration>,
+        maxDeliver: Int?,
+        deadLetter: String?,
+        maxInFlight: Int?,
+        prefetch: Int?,
+        concurrency: Int?,
+        grace: Duration?,
+        context: CoroutineContext,
+        lease: Duration?,
+        shareWith: Serving?,
+        handler: suspend (Delivery<T>) -> Unit,
+    ): Serving = serve(group, from, topics, order, partitions, ackWait, backoff, maxDeliver, deadLetter, maxInFlight, prefetch, concurrency, grace, context, lease, shareWith, false, handler)
 
     /**
      * Returns the length, the size and the settings of the stream, and the state of its groups; nothing if

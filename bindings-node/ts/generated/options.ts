@@ -437,6 +437,12 @@ export interface MapOptions<T = Uint8Array> extends CallOptions {
   slidingTtlMs?: number | undefined;
   /** Removes the time to live of the whole map. */
   persist?: boolean | undefined;
+  /**
+   * Whenever this handle creates the map, the first revision comes from the clock, and is not 1. So revisions
+   * never repeat or fall after a `destroy`, an expiry or a loss of the map. Give it in each program that
+   * writes.
+   */
+  risingRevisions?: boolean | undefined;
 }
 
 /** How a key is set in a map that is not open. */
@@ -758,9 +764,9 @@ export interface SignalOptions extends CallOptions {
 }
 
 /**
- * How a consumer group works. `from`, `leaseMs`, `maxInFlight` and `prefetch` are those of this consumer.
- * All others belong to the group: its first consumer sets them, and later ones leave them out or give the
- * same.
+ * How a consumer group works. `from`, `ifExists`, `leaseMs`, `maxInFlight` and `prefetch` are those of this
+ * consumer. All others belong to the group: its first consumer sets them, and later ones leave them out or
+ * give the same.
  */
 export interface SinkOptions extends CallOptions {
   /** Where a new group starts. Default: with events that are published from now on. */
@@ -798,6 +804,8 @@ export interface SinkOptions extends CallOptions {
   prefetch?: number | undefined;
   /** How many milliseconds this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s. */
   leaseMs?: number | undefined;
+  /** Joins only if the stream exists, and never creates it again. Otherwise the error is `not_found`. */
+  ifExists?: boolean | undefined;
 }
 
 /** Options of a store. */

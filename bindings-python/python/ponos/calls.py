@@ -138,6 +138,7 @@ class ScopeCalls(Held[Any]):
         ttl: float | timedelta | None = ...,
         sliding_ttl: float | timedelta | None = ...,
         persist: bool = ...,
+        rising_revisions: bool = ...,
     ) -> Opening[Map[bytes]]:
         """Opens a map: subscribes to its changes and loads its entries. A map that does not exist is empty; the first
         write creates it. If this client opens the same name again, it gets another handle of the same local copy. Use
@@ -150,6 +151,7 @@ class ScopeCalls(Held[Any]):
             ttl: The time to live of the whole map, from its creation on. After it, the map is destroyed with all its keys. In seconds. Default: the stored one, or none.
             sliding_ttl: A time to live of the whole map that each write renews. In seconds. Default: the stored one, or none.
             persist: Removes the time to live of the whole map.
+            rising_revisions: Whenever this handle creates the map, the first revision comes from the clock, and is not 1. So revisions never repeat or fall after a `destroy`, an expiry or a loss of the map. Give it in each program that writes.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces), if the map
         has another codec; `ClosedError`, `TimeoutError`, `UnavailableError`.
@@ -175,6 +177,7 @@ class ScopeCalls(Held[Any]):
         ttl: float | timedelta | None = ...,
         sliding_ttl: float | timedelta | None = ...,
         persist: bool = ...,
+        rising_revisions: bool = ...,
     ) -> Opening[Map[V]]: ...
 
     def map(
@@ -187,6 +190,7 @@ class ScopeCalls(Held[Any]):
         ttl: float | timedelta | None = None,
         sliding_ttl: float | timedelta | None = None,
         persist: bool = False,
+        rising_revisions: bool = False,
     ) -> Opening[Map[Any]]:
         """Opens a map: subscribes to its changes and loads its entries. A map that does not exist is empty; the first
         write creates it. If this client opens the same name again, it gets another handle of the same local copy. Use
@@ -199,6 +203,7 @@ class ScopeCalls(Held[Any]):
             ttl: The time to live of the whole map, from its creation on. After it, the map is destroyed with all its keys. In seconds. Default: the stored one, or none.
             sliding_ttl: A time to live of the whole map that each write renews. In seconds. Default: the stored one, or none.
             persist: Removes the time to live of the whole map.
+            rising_revisions: Whenever this handle creates the map, the first revision comes from the clock, and is not 1. So revisions never repeat or fall after a `destroy`, an expiry or a loss of the map. Give it in each program that writes.
 
         Errors: `InvalidError` for a bad name (empty, over 200 bytes, with control characters or braces), if the map
         has another codec; `ClosedError`, `TimeoutError`, `UnavailableError`.
@@ -214,7 +219,10 @@ class ScopeCalls(Held[Any]):
         """
         return Opening(
             self._opened(
-                "client.map", name, codec, [ordered, watch_queue, self._scope, ttl, sliding_ttl, persist]
+                "client.map",
+                name,
+                codec,
+                [ordered, watch_queue, self._scope, ttl, sliding_ttl, persist, rising_revisions],
             )
         )
 
@@ -4982,6 +4990,7 @@ class Stream(Held[V]):
         max_in_flight: int | None = None,
         prefetch: int | None = None,
         lease: float | timedelta | None = None,
+        if_exists: bool = False,
     ) -> Opening[Sink[V]]:
         """Joins a consumer group, and creates it if it does not exist. Each event goes to one consumer of the group,
         until it is acknowledged. The options `from_`, `lease`, `max_in_flight` and `prefetch` are those of this
@@ -5001,6 +5010,7 @@ class Stream(Held[V]):
             max_in_flight: How many events may be delivered and not acknowledged at the same time. Default: 1,000.
             prefetch: How many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256.
             lease: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. In seconds. Default: 5 s.
+            if_exists: Joins only if the stream exists, and never creates it again. Otherwise the error is `NotFoundError`.
 
         Errors: `InvalidError` for a bad name or option, or if the group has other options; `NotFoundError` as for
         `reader`.
@@ -5035,6 +5045,7 @@ class Stream(Held[V]):
                     max_in_flight,
                     prefetch,
                     lease,
+                    if_exists,
                 ],
             )
         )
@@ -5055,6 +5066,7 @@ class Stream(Held[V]):
         max_in_flight: int | None = None,
         prefetch: int | None = None,
         lease: float | timedelta | None = None,
+        if_exists: bool = False,
         concurrency: int | None = None,
         grace: float | timedelta | None = None,
         share_with: Serving[Any] | None = None,
@@ -5083,6 +5095,7 @@ class Stream(Held[V]):
             max_in_flight: How many events may be delivered and not acknowledged at the same time. Default: 1,000.
             prefetch: How many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256.
             lease: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. In seconds. Default: 5 s.
+            if_exists: Joins only if the stream exists, and never creates it again. Otherwise the error is `NotFoundError`.
             concurrency: How many events may be processed at the same time. Default: 64.
             grace: How long handlers may continue after `close`, before they are cancelled. In seconds. Default: 10 s.
             share_with: Another consumer, usually of another stream, whose `concurrency` then limits the handlers of both, in fair shares. Any number can share a limit. Each has its own handler and other options, and is closed by itself. Default: a limit of its own.
@@ -5122,6 +5135,7 @@ class Stream(Held[V]):
                     max_in_flight,
                     prefetch,
                     lease,
+                    if_exists,
                     concurrency,
                     grace,
                     getattr(share_with, "_handle", share_with),

@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "63a61d6f1e16c3e0"
+SCHEMA = "ed2ba3aa91cffbab"
 
 
 class Announcement(Data, Generic[V]):

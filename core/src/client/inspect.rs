@@ -4,9 +4,11 @@ use std::io::{Read, Write};
 
 use bytes::Bytes;
 use ponos_base::time;
+use ponos_engine::pool::PoolId;
+use ponos_engine::stream::StreamId;
 use ponos_engine::{Finding, ImportOptions, Listing, ObjectKind, Transfer};
 use ponos_macros::boxed;
-use ponos_model::error::{Error, ErrorKind, Result};
+use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_model::map::event::Event;
 use ponos_model::map::filter::Filter;
 use ponos_model::map::op::{Condition, Op};
@@ -16,6 +18,7 @@ use ponos_store::object::{Kind, Object};
 
 use super::{Ponos, Scope};
 use crate::map::{Inspector, MapInfo, MapPage, ScanOptions, SetOptions};
+use crate::stream::DirectoryLink;
 
 impl Ponos {
     /// Lists the maps, streams and pools of all scopes, sorted by scope and name.
@@ -145,7 +148,41 @@ impl Scope {
     pub async fn export(&self, file: &mut (impl Write + Send)) -> Result<Transfer> {
         let placed = |error: Error| error.at("client.export_scope", &self.name);
         let _pass = name::check(&self.name).and_then(|()| self.client.enter()).map_err(placed)?;
+        self.check_directories().await.map_err(placed)?;
         self.client.inner.context.engine.export(&self.name, file).await.map_err(placed)
+    }
+
+    /// Fails if the shard of the scope has lost an object whose parts are still on other shards. An export would leave it out.
+    #[boxed]
+    async fn check_directories(&self) -> Result<()> {
+        let client = &self.client.inner.context;
+        if !client.engine.is_cluster() {
+            return Ok(());
+        }
+        for object in
+            self.client.objects().await?.objects.into_iter().filter(|object| object.scope == self.name)
+        {
+            let (scope, name) = (object.scope, object.name.clone());
+            let is_lost = match object.kind {
+                ObjectKind::Pool => {
+                    crate::pool::lost_directory(&*client.engine, &PoolId { scope, name }).await.is_some()
+                }
+                ObjectKind::Stream => {
+                    DirectoryLink::new(client, &StreamId { scope, name, codec: String::new() })
+                        .lost()
+                        .await
+                        .is_some()
+                }
+                _ => false,
+            };
+            if is_lost {
+                return Err(Error::not_found(format!(
+                    "a part of {} is missing: restore its shard, or open it once to go on without the data of that part",
+                    quoted(&object.name)
+                )));
+            }
+        }
+        Ok(())
     }
 
     /// Fills an empty scope from an export, which may be of another scope or prefix.

@@ -95,14 +95,14 @@ impl NamedPolicy {
         time::within(deadline, "storing the settings", self.store(object)).await
     }
 
-    /// Declares a time to live again if a write may begin a new incarnation, so that the first write has it already.
+    /// Declares the settings of a map again if a write may begin a new incarnation, and its first revision depends on them.
     pub(crate) async fn before_write(&self, object: &impl Tracked, deadline: Instant) -> Result<()> {
         let tracker = object.tracker();
         let may_be_absent = || {
             let reading = tracker.reading();
             reading.generation == 0 || reading.record.is_due(tracker.now())
         };
-        if self.get().ttl_ms().is_none() || !may_be_absent() {
+        if !self.get().has_rising_revisions() || !may_be_absent() {
             return Ok(());
         }
         let began = tracker.now();

@@ -95,10 +95,23 @@ impl Map {
     pub async fn set_ttl(&self, ttl: Ttl) -> Result<()> {
         let stored = async {
             let _pass = self.shared.enter()?;
-            let policy = Policy { ttl: Some(ttl), ..Policy::default() }.checked()?;
+            let policy = Policy { ttl: Some(ttl), ..self.shared.own.policy.get() }.checked()?;
             self.shared.own.policy.set(&**self.shared, policy, self.shared.deadline()).await
         };
         stored.await.map_err(|error: Error| error.at("map.set_ttl", self.name()))
+    }
+
+    /// Whenever this handle creates the map, the first revision comes from the clock, and is not 1. So revisions never repeat or
+    /// fall after a `destroy`, an expiry or a loss of the map. Call it in each program that writes, before its first write.
+    ///
+    /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: up to three round trips.
+    #[boxed]
+    pub async fn keep_revisions_rising(&self) -> Result<()> {
+        let stored = async {
+            let (_pass, policy) = (self.shared.enter()?, &self.shared.own.policy);
+            policy.set(&**self.shared, policy.get().with_rising_revisions(), self.shared.deadline()).await
+        };
+        stored.await.map_err(|error: Error| error.at("map.keep_revisions_rising", self.name()))
     }
 
     /// Ends this handle with its clones: waits for its writes, and ends its watchers. Its reads still work, but may show an old state.

@@ -72,7 +72,7 @@ pub use whose::Whose;
 pub(crate) use worker::step_observer::ObservedStep;
 pub use worker::{Done, Handlers, Job, Next, Worker};
 
-pub(crate) use parts::{destroy, open};
+pub(crate) use parts::{destroy, lost_directory, open};
 pub(crate) use shared::Shared;
 
 use std::sync::Arc;
@@ -90,6 +90,8 @@ pub struct Pool {
     /// Whether the caller has chosen that tenant, be it the empty one.
     pub(crate) names_tenant: bool,
     pub(crate) middleware: produce::enqueue::Middleware,
+    /// The indexes of the parts that its reads leave out.
+    pub(crate) missing_parts: Vec<usize>,
 }
 
 impl Pool {

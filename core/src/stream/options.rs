@@ -362,6 +362,8 @@ pub struct SinkOptions {
     pub prefetch: usize,
     /// How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s.
     pub lease: Duration,
+    /// Joins only if the stream exists, and never creates it again. Default: `false`.
+    pub if_exists: bool,
     /// A start in a stream with parts. It counts before `from`.
     pub(super) behind: Option<Bookmark>,
 }
@@ -379,6 +381,7 @@ impl Default for SinkOptions {
             max_in_flight: 1_000,
             prefetch: 256,
             lease: Duration::from_millis(lease::LEASE),
+            if_exists: false,
             behind: None,
         }
     }
@@ -403,6 +406,13 @@ impl SinkOptions {
 
     pub(super) fn in_one_part(self, from: Start) -> Self {
         Self { from, behind: None, ..self }
+    }
+
+    /// Joins only if the stream exists.
+    #[must_use]
+    pub const fn if_exists(mut self) -> Self {
+        self.if_exists = true;
+        self
     }
 
     /// Reads only events whose topic matches one of the patterns: `*` matches one level, `>` all that follow.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -62,6 +62,8 @@ pub(crate) struct Shared {
     pub(super) parts: Option<Arc<PartSet>>,
     /// Of one of those parts.
     pub(super) part: Option<Part>,
+    /// Of a part: all parts.
+    pub(super) set: OnceLock<Weak<PartSet>>,
     /// Of a part: the streams that it has sent dead letters to since their directories were checked.
     pub(super) written_dead_letters: Mutex<BTreeSet<String>>,
     /// Whether its name has gone to a stream with other parts.
@@ -132,6 +134,7 @@ impl Shared {
             quarantine,
             parts: None,
             part: None,
+            set: OnceLock::new(),
             written_dead_letters: Mutex::default(),
             is_replaced: AtomicBool::new(false),
             writer: time::random_u64(),
@@ -267,6 +270,13 @@ async fn destroy(client: &ClientContext, id: &StreamId, link: &dyn StreamEngine)
         let existed = DirectoryLink::new(client, id).destroy_parts(directory.count).await?;
         link.destroy().await.map_err(|error| error.with_maybe_applied(true))?;
         return Ok(existed);
+    }
+    let directory = DirectoryLink::new(client, id);
+    if matches!(tail, Ok(None))
+        && ponos_model::parts::owner_of(&id.scope).is_none()
+        && let Some(copy) = directory.lost().await
+    {
+        return directory.destroy_parts(copy.count).await;
     }
     let was_stored = link.destroy().await?;
     Ok(was_stored && !matches!(tail, Ok(Some(tail)) if tail.has_expired(now)))

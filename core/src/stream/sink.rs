@@ -103,7 +103,7 @@ impl Stream {
 
     /// As [`Stream::sink`], with options: see [`SinkOptions`].
     ///
-    /// *Errors*: `Invalid` for an option out of its limits.
+    /// *Errors*: `Invalid` for an option out of its limits; `NotFound` if `if_exists` is given and there is no stream.
     #[boxed]
     pub async fn sink_with(&self, group: &str, options: SinkOptions) -> Result<Sink> {
         let open = || async {
@@ -149,6 +149,10 @@ impl Stream {
         if self.shared.listen().await? {
             self.shared.ask().await?;
         }
+        let mut policy = None;
+        if options.if_exists && self.shared.part.is_none() {
+            policy = Some(self.shared.ask().await?.ok_or_else(no_stream_for_sink)?.record.policy);
+        }
         // Heard from before the membership on, so that nothing falls between.
         let group_changed = Arc::new(Notify::new());
         self.shared.local.watch_group(group, group_changed.clone());
@@ -180,6 +184,7 @@ impl Stream {
             settings.clone(),
             membership,
             group_changed,
+            options.if_exists,
         );
         shared.add_sink(&group, &buffer);
         shared.tasks.spawn(task.run());
@@ -194,6 +199,11 @@ impl Stream {
         let sink = LogSink { inner: Arc::new(inner) };
         // The join may have created the stream.
         self.shared.after_write(incarnation, self.shared.deadline()).await;
+        if let Some(policy) = policy.filter(|policy| policy.ttl_ms().is_some()) {
+            // It may have expired just before the join. Then it has to expire again.
+            let storing = self.shared.tracker.fill_in(policy);
+            time::within(self.shared.deadline(), "joining the group", storing).await?;
+        }
         Ok((sink, settings))
     }
 
@@ -224,6 +234,10 @@ impl Stream {
             }
         }
     }
+}
+
+pub(super) fn no_stream_for_sink() -> Error {
+    Error::not_found("the stream does not exist, and this consumer has if_exists")
 }
 
 impl Sink {

@@ -70,6 +70,10 @@ pub(super) struct Task {
     known: watch::Receiver<Known>,
     /// How far the stream had gone when it looked last, and in which generation.
     seen: Cursor,
+    /// The number of the last event that it has heard of in the incarnation of its membership.
+    last_heard: u64,
+    /// Whether it must not create its stream again.
+    needs_stream: bool,
     /// The generation of the stream when it last found itself in its group.
     member_generation: u64,
     /// The partitions it takes from, each with its cursor and what waits in it.
@@ -138,6 +142,7 @@ impl Task {
         settings: Settings,
         membership: Arc<dyn GroupEngine>,
         group_changed: Arc<Notify>,
+        needs_stream: bool,
     ) -> Self {
         let known = shared.local.watch();
         let seen = Cursor::behind(known.borrow().last);
@@ -152,6 +157,8 @@ impl Task {
             group_changed,
             known,
             seen,
+            last_heard: 0,
+            needs_stream,
             member_generation: 0,
             partitions,
             scan,
@@ -219,6 +226,10 @@ impl Task {
             self.report_if_due().await;
         }
         if run_round != Progress::Fenced && self.look {
+            if self.doubt && self.shared.part.is_some() {
+                self.shared.doubt();
+                self.shared.agree_with_other_parts().await?;
+            }
             run_round = run_round.and(self.refresh_group().await?);
         }
         if run_round != Progress::Fenced && self.idle_for().is_some_and(|idle| idle >= HOARD) {
@@ -237,6 +248,7 @@ impl Task {
         let last = self.known.borrow().last;
         if last.generation == self.seen.generation {
             self.seen.at = last;
+            self.last_heard = self.last_heard.max(last.seq);
             return Ok(());
         }
         (self.look, self.doubt) = (true, true);

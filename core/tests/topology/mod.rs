@@ -12,6 +12,8 @@ mod identity;
 mod load;
 mod losses;
 mod opening;
+mod parts;
+mod random_controls;
 mod sentinel;
 mod services;
 mod whole_reads;

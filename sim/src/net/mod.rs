@@ -76,6 +76,7 @@ pub(crate) struct State {
     made: LineId,
     events: BTreeMap<(u64, u64), Event>,
     ordered: u64,
+    sent_bytes: usize,
     pub(crate) weather: Vec<Weather>,
     chance: Chance,
     /// The server's clock has jumped, and none of those who know better has told the others yet.
@@ -96,6 +97,7 @@ impl Net {
             made: 0,
             events: BTreeMap::new(),
             ordered: 0,
+            sent_bytes: 0,
             weather: vec![Weather::default(); clients],
             chance,
             clock_is_odd: false,
@@ -118,6 +120,12 @@ impl Net {
             .values()
             .filter(|line| line.client == client && line.halves > 0 && !line.cut)
             .count()
+    }
+
+    /// How many bytes the servers have sent.
+    #[must_use]
+    pub fn sent_bytes(&self) -> usize {
+        self.lock().sent_bytes
     }
 
     /// What becomes of a client's new connections from now on.
@@ -210,6 +218,9 @@ impl State {
 
     /// Sends bytes one way of a line.
     pub(crate) fn send(&mut self, id: LineId, way: Way, mut bytes: Bytes) {
+        if way == Way::Down {
+            self.sent_bytes += bytes.len();
+        }
         while !bytes.is_empty() {
             let Some(line) = self.lines.get(&id).filter(|line| !line.cut && !line.doomed) else { return };
             let torn = self.weather[line.client].torn;

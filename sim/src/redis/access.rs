@@ -140,7 +140,7 @@ impl User {
 }
 
 /// Whether a text is of a pattern with `*` and `?`; in time that grows with both lengths only.
-fn matches(pattern: &[u8], text: &[u8]) -> bool {
+pub(crate) fn matches(pattern: &[u8], text: &[u8]) -> bool {
     if pattern == b"*" {
         return true;
     }

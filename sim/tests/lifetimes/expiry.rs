@@ -3,8 +3,11 @@
 use std::time::Duration;
 
 use futures_util::future::try_join_all;
-use ponos::stream::{MAX_WAIT, Order, PublishOptions, ReaderOptions, SinkOptions, WhenBehind, merge};
-use ponos::{Item, MapOptions, Ponos, Result, SetOptions, StreamOptions, Ttl};
+use ponos::stream::{
+    MAX_WAIT, Order, PublishOptions, ReaderOptions, ServeOptions, SinkOptions, WhenBehind, merge,
+};
+use ponos::{ErrorKind, Item, MapOptions, Ponos, Result, SetOptions, StreamOptions, Ttl};
+use ponos_test_support::Log;
 use tokio::time::sleep;
 
 use super::{consume_one, on_each_engine, publish_many, seconds};
@@ -326,6 +329,72 @@ fn a_delayed_event_ages_from_when_it_was_due() {
         sleep(seconds(120)).await;
         let sink = other.stream("s").await?.sink("g").await?;
         assert_eq!(consume_one(&sink).await?, (1, 2));
+        Ok(())
+    });
+}
+
+#[test]
+fn a_consumer_warns_only_if_its_stream_expires_with_events_that_it_has_not_handled() {
+    for (events, is_last_delayed, warnings) in [(3, false, 0), (40, false, 1), (1, true, 1)] {
+        on_each_engine(0, async |[client, _], _| {
+            let log = Log::capture();
+            let ttl = if is_last_delayed { Ttl::Fixed(seconds(5)) } else { Ttl::Sliding(seconds(5)) };
+            let stream = client.stream_with("s", StreamOptions::default().ttl(ttl)).await?;
+            let handle = async |_, _| {
+                sleep(seconds(1)).await;
+                Ok::<_, ponos::Error>(())
+            };
+            let _serving = stream.serve_with("g", ServeOptions::default().concurrency(1), handle).await?;
+            for _ in 0..events {
+                stream.publish("t", "v").await?;
+            }
+            if is_last_delayed {
+                stream.publish_with("t", "v", PublishOptions::default().delay(seconds(600))).await?;
+            }
+            sleep(seconds(60)).await;
+            assert_eq!(log.lines().iter().filter(|line| line.contains("were not handled")).count(), warnings);
+            Ok(())
+        });
+    }
+}
+
+#[test]
+fn a_consumer_with_if_exists_never_creates_its_stream() {
+    for parts in [1, 3] {
+        on_each_engine(0, async |[owner, other], _| {
+            let stream = owner.stream_with("s", StreamOptions::default().parts(parts)).await?;
+            let join =
+                async || other.stream("s").await?.sink_with("g", SinkOptions::default().if_exists()).await;
+            assert_eq!(join().await.unwrap_err().kind(), ErrorKind::NotFound);
+            stream.publish("t", "v").await?;
+            let sink = join().await?;
+            stream.destroy().await?;
+            assert!(matches!(sink.next().await.unwrap()?, Item::Deleted));
+            sleep(seconds(30)).await;
+            assert!(stream.info().await?.is_none());
+            stream.publish("t", "again").await?;
+            assert_eq!(sink.next().await.unwrap()?.event().unwrap().payload(), "again");
+            Ok(())
+        });
+    }
+}
+
+#[test]
+fn rising_revisions_rise_across_destructions_and_expiries() {
+    on_each_engine(0, async |[owner, other], _| {
+        let (map, short) = (owner.map("m").await?, other.map("m").await?);
+        map.keep_revisions_rising().await?;
+        let mut revisions = vec![1];
+        for round in 0..4 {
+            revisions.push(map.set("key", "value").await?.revision);
+            if round % 2 == 0 {
+                short.destroy().await?;
+            } else {
+                short.set_ttl(Ttl::Fixed(seconds(1))).await?;
+            }
+            sleep(seconds(30)).await;
+        }
+        assert!(revisions.is_sorted_by(|earlier, later| earlier < later), "{revisions:?}");
         Ok(())
     });
 }

@@ -173,7 +173,7 @@ async fn outlast_outage(net: Net) {
     let mut options = MetricsOptions::default();
     options.server = true;
     let metrics = client.metrics(options).await.unwrap();
-    assert!(metrics.contains("ponos_part_missing{") && !metrics.contains("ponos_tasks{"), "{metrics}");
+    assert!(metrics.contains("ponos_part_missing{") && metrics.contains("ponos_tasks{"), "{metrics}");
 
     sleep_until(began + ms(200_000)).await;
     assert_eq!(runs.by_part(|run| run.kind == "plain" && run.has_returned), [1; PART_COUNT]);

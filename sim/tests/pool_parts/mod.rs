@@ -6,6 +6,9 @@
 )]
 
 mod faults;
+#[path = "../../../core/tests/topology/random_controls.rs"]
+mod random_controls;
+mod recovery;
 mod shares;
 
 use std::convert::Infallible;

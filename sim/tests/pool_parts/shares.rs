@@ -1,5 +1,7 @@
 //! The division of workers and limits among parts, and its cost.
 
+use std::collections::BTreeSet;
+
 use futures_util::future::join_all;
 use ponos::ErrorKind;
 use ponos::pool::{Limit, Rate, TaskOptions, Whose};
@@ -165,4 +167,88 @@ fn sixteen_parts_need_few_more_script_calls_than_one() {
         });
         assert!(sixteen * 100 <= one * most_percent, "{task_ms} ms: {sixteen} calls against {one}");
     }
+}
+
+/// The bytes that the servers send for a task of a backlog under a limit. Joining the parts is not counted.
+fn bytes_for_a_task(parts: usize, limit: Limit, workers: usize) -> usize {
+    const TENANTS: usize = 200;
+    const TASKS_PER_TENANT: usize = 5;
+    stage_on(Cluster, 1, workers, &[], async |net| {
+        let (mut clients, mut running) = (Vec::new(), Vec::new());
+        let runs = Runs::default();
+        for number in 0..workers {
+            clients.push(open(&net, number, parts).await);
+            running.push(runs.work(&clients[number].1, number, 64).await);
+            sleep(ms(1_000)).await;
+        }
+        let (pool, few) = (&clients[0].1, Whose::Kind("few".to_owned()));
+        pool.limit(&few, limit).await.unwrap();
+        pool.pause(&few).await.unwrap();
+        for number in 0..TENANTS {
+            fill(&pool.for_tenant(&format!("tenant{number}")), "few", TASKS_PER_TENANT, 0).await;
+        }
+        let (before, began) = (net.sent_bytes(), Instant::now());
+        pool.resume(&few).await.unwrap();
+        while runs.matching(|run| run.has_returned).len() < TENANTS * TASKS_PER_TENANT {
+            assert!(began.elapsed() < ms(60_000), "{parts} parts, {limit:?}");
+            sleep(ms(100)).await;
+        }
+        (net.sent_bytes() - before) / (TENANTS * TASKS_PER_TENANT)
+    })
+}
+
+#[test]
+fn under_a_limit_ten_times_the_parts_cost_at_most_three_times_the_bytes() {
+    let rate = Limit { rate: Some(Rate { count: 200, per: 1_000, burst: 1 }), ..Limit::default() };
+    for (limit, workers) in [(running(2), 3), (running(50), 1), (rate, 1)] {
+        let [few, many] = [12, 120].map(|parts| bytes_for_a_task(parts, limit, workers));
+        assert!(many <= 3 * few, "{limit:?}, {workers} workers: {many} bytes against {few}");
+    }
+}
+
+#[test]
+fn a_rate_reaches_each_tenant_within_four_seconds() {
+    for seed in 1..=3 {
+        stage_on(Cluster, seed, 1, &[], async |net| {
+            let (_client, pool) = open(&net, 0, 12).await;
+            let rate = Some(Rate { count: 20, per: 1_000, burst: 1 });
+            pool.limit(&Whose::Kind("paced".to_owned()), Limit { rate, ..Limit::default() }).await.unwrap();
+            for tenant in 0..24 {
+                fill(&pool.for_tenant(&format!("t{seed}-{tenant}")), "paced", 40, 1).await;
+            }
+            let runs = Runs::default();
+            let _worker = runs.work(&pool, 0, 16).await;
+            sleep(ms(4_000)).await;
+            let started = runs.matching(|_| true);
+            let tenants: BTreeSet<_> = started.iter().map(|run| &run.tenant).collect();
+            assert!(
+                tenants.len() == 24 && started.len() >= 72,
+                "{} tenants, {} starts",
+                tenants.len(),
+                started.len()
+            );
+        });
+    }
+}
+
+#[test]
+fn an_urgent_task_waits_for_about_one_task_of_each_part() {
+    const PARTS: usize = 12;
+    stage_on(Cluster, 1, 1, &[], async |net| {
+        let (_client, pool) = open(&net, 0, PARTS).await;
+        for number in 0..2 * PARTS as u64 {
+            fill(&pool, "plain", 64, 90 + number).await;
+        }
+        let runs = Runs::default();
+        let _worker = runs.work(&pool, 0, 8).await;
+        sleep(ms(3_000)).await;
+        for number in 0..20 {
+            let options = TaskOptions::default().priority(255).id(format!("urgent-{number}"));
+            let urgent = pool.enqueue_with("plain", "1", options).await.unwrap();
+            let before = runs.matching(|_| true).len();
+            urgent.result().await.unwrap();
+            let position = runs.matching(|_| true).iter().position(|run| run.id == urgent.id()).unwrap();
+            assert!(position <= before + 2 * PARTS, "{} others", position - before);
+        }
+    });
 }

@@ -210,6 +210,11 @@ pub trait Engine: Send + Sync {
         false
     }
 
+    /// Whether they are on several servers now. Then a name that has nothing may have lost the directory of an object with parts.
+    fn is_cluster(&self) -> bool {
+        false
+    }
+
     /// Whether this client should send nothing by itself, so that its database can sleep.
     fn lets_server_sleep(&self) -> bool {
         false

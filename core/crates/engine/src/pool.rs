@@ -84,6 +84,16 @@ pub trait PoolEngine: Send + Sync {
     /// Reads a whole table.
     fn table(&self, table: Table) -> Reply<'_, Vec<(Bytes, Bytes)>>;
 
+    /// Reads a page of the records whose keys begin with this letter. The first cursor is 0. All pages
+    /// together cost as much as the pool has records.
+    fn records_with(&self, letter: u8, _cursor: u64) -> Reply<'_, RecordPage> {
+        Box::pin(async move {
+            let mut records = self.table(Table::Records).await?;
+            records.retain(|(key, _)| key.first() == Some(&letter));
+            Ok((records, None))
+        })
+    }
+
     /// Reads the index: see [`Store::range`](ponos_pool_model::pool::store::Store::range).
     fn range(&self, prefix: &[u8], from: &[u8], limit: usize) -> Reply<'_, Vec<Key>>;
 
@@ -140,6 +150,9 @@ pub fn unreadable(format: u32) -> Error {
         "the pool is damaged, or in another format than format {FORMAT} of ponos {release}: restore it, or delete it with destroy_pool"
     ))
 }
+
+/// Some records with their keys, and the cursor of the next page.
+pub type RecordPage = (Vec<(Bytes, Bytes)>, Option<u64>);
 
 /// What the reply to [`Command::Open`] says.
 #[doc(hidden)]

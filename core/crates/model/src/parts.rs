@@ -3,6 +3,8 @@
 //! A part is an ordinary object with the same name, in a scope of its own. The names of those scopes are chosen so that their hash slots
 //! are evenly spaced. Under the user's scope and name there is only a *directory*, which says how many parts there are.
 
+use std::collections::BTreeMap;
+
 use crc::{CRC_16_XMODEM, Crc};
 
 use crate::error::{Error, Result, quoted};
@@ -111,6 +113,20 @@ pub fn check(scope: &str, count: usize) -> Result<()> {
     Ok(())
 }
 
+/// The value that most parts have; of equally frequent ones the greatest. `None` if the `silent` parts could change that.
+///
+/// A change that has succeeded is in all parts, so a vote never undoes it. One that has failed is completed or undone.
+#[must_use]
+pub fn majority<T: Ord + Clone>(votes: &[T], silent: usize) -> Option<T> {
+    let mut counts = BTreeMap::<&T, usize>::new();
+    votes.iter().for_each(|vote| *counts.entry(vote).or_default() += 1);
+    let mut ranking: Vec<_> = counts.into_iter().map(|(value, count)| (count, value)).collect();
+    ranking.sort_unstable();
+    let (count, winner) = ranking.pop()?;
+    let second = ranking.pop().map_or(0, |(count, _)| count);
+    (silent == 0 || count > second + silent).then(|| winner.clone())
+}
+
 fn range_of(scope: &str) -> usize {
     slot_of(scope) * SLOT_RANGES / ALL_SLOTS.len()
 }
@@ -143,6 +159,15 @@ mod tests {
                 assert_eq!(loads, vec![count / shards; shards], "{owner}");
             }
         }
+    }
+
+    #[test]
+    fn a_vote_waits_for_the_parts_that_could_change_it() {
+        assert_eq!(majority(&[false, true, false], 0), Some(false));
+        assert_eq!(majority(&[false, true], 0), Some(true));
+        assert_eq!(majority(&[false, true, false], 1), None);
+        assert_eq!(majority(&[false, true, false, false], 1), Some(false));
+        assert_eq!(majority::<bool>(&[], 0), None);
     }
 
     #[test]

@@ -168,6 +168,18 @@ impl Policy {
         Some(u64::try_from(time.as_millis()).unwrap_or(u64::MAX))
     }
 
+    /// The policy of a map whose first revision comes from the clock. A map has no groups, so that is stored in `when_behind`.
+    #[must_use]
+    pub fn with_rising_revisions(self) -> Self {
+        Self { when_behind: Some(WhenBehind::Keep), ..self }
+    }
+
+    /// Whether a map that begins with this policy takes its first revision from the clock.
+    #[must_use]
+    pub fn has_rising_revisions(&self) -> bool {
+        self.ttl_ms().is_some() || self.when_behind.is_some()
+    }
+
     /// The time from a write until something of it can expire.
     #[must_use]
     pub fn shortest_ttl_ms(&self) -> Option<u64> {

@@ -198,7 +198,8 @@ end
 --@map/begin.lua:17
   generation = new_generation()
 
-  if policy.ttl > 0 and policy.ttl < 1125899906842624 then revision = generation * 1000 end
+  local has_ttl = policy.ttl > 0 and policy.ttl < 1125899906842624
+  if has_ttl or policy.when_behind > 0 then revision = generation * 1000 end
 end
 local first = revision + 1
 --@map/segments.lua:3

@@ -325,6 +325,10 @@ impl Engine for Redis {
         true
     }
 
+    fn is_cluster(&self) -> bool {
+        self.servers().is_cluster()
+    }
+
     fn has_costly_polls(&self) -> bool {
         true
     }

@@ -67,8 +67,12 @@ impl Pool {
             let _pass = self.shared.enter()?;
             check_name("tenant", tenant)?;
             check_group(group)?;
-            self.apply_under(&keys::tenant_limit(tenant), Command::Assign((tenant.into(), group.into())))
-                .await
+            let name = keys::tenant_limit(tenant);
+            // Assignments cannot be listed cheaply, so a part that had missed one would never find that out.
+            for part in Some(self.members_under(&name)).filter(|parts| parts.len() > 1).unwrap_or_default() {
+                part.shared.header().await?;
+            }
+            self.apply_under(&name, Command::Assign((tenant.into(), group.into()))).await
         };
         assigned.await.map_err(|error: Error| error.at("pool.assign_tenant", self.name()))
     }

@@ -11,6 +11,7 @@ use ponos_pool_model::pool::task::DEFAULT_GROUP;
 
 use super::blocked::BlockedTasks;
 use super::overview::KindInfo;
+use crate::parts::counter_labels;
 use crate::pool::Pool;
 use crate::pool::produce::schedule::ScheduleInfo;
 use crate::pool::shared::states::TaskState;
@@ -47,6 +48,22 @@ impl Pool {
         tenants: bool,
         is_extra: bool,
     ) -> Result<()> {
+        let present = self.without_missing_parts().await?;
+        present.expose_parts(out, labels, tenants, is_extra).await?;
+        if !present.missing_parts.is_empty() {
+            out.add(&names::PART_MISSING, labels, 1);
+        }
+        Ok(())
+    }
+
+    #[boxed]
+    async fn expose_parts(
+        &self,
+        out: &mut Exposition,
+        labels: &Labels,
+        tenants: bool,
+        is_extra: bool,
+    ) -> Result<()> {
         let mut info = self.info().await?;
         if is_extra && !out.admits_extra(info.kinds.iter().any(is_in_trouble)) {
             return Ok(());
@@ -61,6 +78,7 @@ impl Pool {
         for kind in out.bounded_but(info.kinds, is_in_trouble) {
             let labels = labels.with("kind", &kind.kind);
             expose_kind(out, &labels, &kind);
+            expose_totals(out, &counter_labels(&labels, self.missing_parts.len()), &kind);
             for (cause, tasks) in causes.get(&kind.kind).into_iter().flatten() {
                 out.add(&names::TASKS_BLOCKED, &labels.with("cause", cause.as_str()), tasks);
             }
@@ -165,12 +183,15 @@ fn expose_kind(out: &mut Exposition, labels: &Labels, kind: &KindInfo) {
     }
     out.add(&names::TASKS, &labels.with("state", "waiting"), kind.waiting);
     out.add(&names::OLDEST_WAIT, labels, kind.oldest.as_secs_f64());
+    out.add(&names::OLDEST_RUNNING, labels, kind.oldest_running.as_secs_f64());
+    out.add(&names::TASKS_HUNG, labels, kind.hung);
+}
+
+fn expose_totals(out: &mut Exposition, labels: &Labels, kind: &KindInfo) {
     out.add(&names::ENQUEUED, labels, kind.enqueued_total);
     out.add(&names::STARTED, labels, kind.started_total);
     out.add(&names::ENDED, &labels.with("outcome", "done"), kind.done_total);
     out.add(&names::ENDED, &labels.with("outcome", "dead"), kind.dead_total);
     out.add(&names::FAILURES, labels, kind.failed_total);
     out.add(&names::CRASHES, labels, kind.crashed_total);
-    out.add(&names::OLDEST_RUNNING, labels, kind.oldest_running.as_secs_f64());
-    out.add(&names::TASKS_HUNG, labels, kind.hung);
 }

@@ -3,55 +3,33 @@
 //! No client is in charge. A limit is balanced by the program that sets it, by a worker of a part that it blocks, and by a caller
 //! that finds a queue full.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::time::Duration;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use futures_util::future::join_all;
-use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_model::parts::Part;
 use ponos_pool_model::pool::command::Command;
 use ponos_pool_model::pool::inspect::why::LimitStatus;
 use ponos_pool_model::pool::keys::{self, Key};
-use ponos_pool_model::pool::parts::balance::{Reading, Survey, Writes};
-use ponos_pool_model::pool::parts::grant::Demand;
-use ponos_pool_model::pool::records::{Account, Spec};
-use ponos_pool_model::pool::store::Table;
-use ponos_pool_model::pool::wire::Wire;
+use ponos_pool_model::pool::parts::balance::Writes;
+use ponos_pool_model::pool::records::Spec;
 
-use super::{PartedPool, Parts, SLOW_PART};
+use super::surveys::Round;
+use super::{PartedPool, Parts};
+use crate::parts::SLOW_PART;
 use crate::pool::shared::patience::with_capacity;
+use crate::pool::shared::role::Asks;
 use crate::pool::{NewTasks, Pool, Shared};
 
 /// A transfer takes two rounds, and a new limit three. The others are for writes that another client has got ahead of.
 const MAX_ROUNDS: usize = 6;
 
-/// The least time that is expected between a reading and its write.
-const MIN_WRITE_DELAY: Duration = Duration::from_millis(4);
-
-/// The wait for the parts grows by this factor while the caller's own is slow too.
-const SLOW_PART_FACTOR: u32 = 4;
-
 /// A caller gives up after others have taken the capacity that it has made this many times.
 const MAX_CAPACITY_ATTEMPTS: usize = 16;
 
 impl Shared {
-    async fn readings(&self, names: &[Key]) -> Result<Vec<Reading>> {
-        let accounts = self.rows(Table::Accounts, names).await?;
-        let keys: Vec<_> = names.iter().flat_map(|name| [keys::ledger(name), keys::demand(name)]).collect();
-        let records = self.get(&keys).await?;
-        let reading = |(account, records): (Option<Bytes>, &[Option<Bytes>])| Reading {
-            account: account.and_then(Account::decode).unwrap_or_default(),
-            ledger: records[0].clone().unwrap_or_default(),
-            is_blocked: records[1].clone().and_then(Demand::decode).is_some_and(|demand| demand.is_blocked),
-            ..Reading::default()
-        };
-        Ok(accounts.into_iter().zip(records.chunks(2)).map(reading).collect())
-    }
-
     /// Gets capacity for the tasks of a schedule from the other parts, if this is a part that lacks it.
     #[boxed]
     pub(crate) async fn make_capacity(&self, spec: &Spec, tasks: usize) -> Result<()> {
@@ -61,7 +39,7 @@ impl Shared {
             limit.bounds.as_ref().is_some_and(|bounds| limit.account.waiting + tasks as u64 > bounds.waiting)
         });
         parts
-            .balance(own, limits.into_iter().map(|limit| limit.name).collect(), tasks, &BTreeMap::new())
+            .balance(Asks::of(own, limits.into_iter().map(|limit| limit.name).collect(), tasks))
             .await
             .map(drop)
     }
@@ -72,7 +50,9 @@ impl Shared {
         let Some((own, parts)) = self.role.as_part() else { return Ok(limits) };
         for limit in limits.iter_mut().filter(|limit| limit.bounds.is_some() && parts.is_divided(&limit.name))
         {
-            let mut survey = parts.survey_from(own, std::slice::from_ref(&limit.name)).await?.swap_remove(0);
+            let mut round = Round::new(&parts, [own].into(), vec![limit.name.clone()], 0);
+            round.read(parts.all_indexes()).await?;
+            let mut survey = round.surveys.swap_remove(0);
             let missing = survey.parts.iter().position(Option::is_none);
             limit.missing_part = missing.map(|index| Part { index, count: survey.parts.len() });
             survey.parts.remove(own);
@@ -86,81 +66,92 @@ impl Shared {
 }
 
 impl Parts {
-    fn is_divided(&self, limit: &[u8]) -> bool {
+    pub(super) fn is_divided(&self, limit: &[u8]) -> bool {
         self.directory.part_of_limit(limit).is_none()
     }
 
-    /// Reads limits in all parts that answer in time. It also returns the error of one that does not.
+    /// Returns whether all were applied. One that is refused was based on an old reading, which the next round replaces.
     #[boxed]
-    async fn survey(&self, names: &[Key], patience: Duration) -> (Vec<Survey>, Option<Error>) {
-        let began = time::now();
-        let read = |part: Arc<Shared>| async move {
-            let readings = time::within(began + patience, "the answer", part.readings(names)).await;
-            readings
-                .map(|readings| (readings, time::since(began)))
-                .map_err(|error| part.role.note_failure(error))
-        };
-        let answers = join_all(self.members.clone().into_iter().map(read)).await;
-        let slowest = answers.iter().flatten().map(|(_, took)| *took).max().unwrap_or_default();
-        let survey = |(position, name): (usize, &Key)| Survey {
-            name: name.clone().into(),
-            parts: answers.iter().map(|answer| Some(answer.as_ref().ok()?.0[position].clone())).collect(),
-            now: self.members[0].engine.now() * 1_000,
-            delay: (2 * slowest + MIN_WRITE_DELAY).as_micros() as u64,
-        };
-        let surveys = names.iter().enumerate().map(survey).collect();
-        (surveys, answers.into_iter().find_map(Result::err))
-    }
-
-    /// The same without waiting long for a part that is down. The caller's own part shows how slow a healthy one is.
-    async fn survey_from(&self, own: usize, names: &[Key]) -> Result<Vec<Survey>> {
-        let mut patience = SLOW_PART;
-        loop {
-            let (surveys, failure) = self.survey(names, patience).await;
-            let answers = surveys.first().map_or(&[][..], |survey| &survey.parts);
-            match failure.filter(|_| answers.get(own).is_some_and(Option::is_none)) {
-                None => return Ok(surveys),
-                Some(error) if patience >= self.members[own].timeout => return Err(error),
-                Some(_) => patience *= SLOW_PART_FACTOR,
-            }
-        }
-    }
-
-    /// A write that is refused was based on an old reading, which the next round replaces.
-    #[boxed]
-    async fn write(&self, writes: Writes) -> Result<()> {
+    async fn write(&self, writes: Writes) -> Result<bool> {
         let calls = writes.into_iter().map(|(index, grant)| self.members[index].apply(Command::Grant(grant)));
-        let mut errors = join_all(calls).await.into_iter().filter_map(Result::err);
-        errors.find(|error| error.kind() != ErrorKind::Conflict).map_or(Ok(()), Err)
+        let mut is_complete = true;
+        for error in join_all(calls).await.into_iter().filter_map(Result::err) {
+            if error.kind() != ErrorKind::Conflict {
+                return Err(error);
+            }
+            is_complete = false;
+        }
+        Ok(is_complete)
     }
 
-    /// Balances limits on behalf of one part, to which `arriving` tasks are about to be added. `weights` has its new weights by limit.
+    /// Balances limits that block the part `own`, together with the requests of other parts. `weights` has its new weights by limit.
+    /// Returns the asking parts that this call has changed.
     #[boxed]
-    pub(crate) async fn balance(
+    pub(crate) async fn balance_together(
         &self,
         own: usize,
-        mut names: Vec<Key>,
-        arriving: usize,
-        weights: &BTreeMap<Key, u64>,
-    ) -> Result<Balanced> {
-        let mut outcome = Balanced { has_capacity: true, has_changed_own: false };
+        limits: Vec<Key>,
+        weights: BTreeMap<Key, u64>,
+    ) -> Result<BTreeSet<usize>> {
+        {
+            let asks = &mut *self.asks.lock();
+            asks.parts.insert(own);
+            asks.limits.extend(limits);
+            asks.weights.extend(weights.into_iter().map(|(limit, weight)| ((own, limit), weight)));
+        }
+        let _alone = self.balancing.lock().await;
+        let asks = std::mem::take(&mut *self.asks.lock());
+        Ok(self.balance(asks).await?.changed)
+    }
+
+    async fn balance(&self, asks: Asks) -> Result<Balanced> {
+        let names = Vec::from_iter(asks.limits.iter().cloned());
+        let circle = self.by_sightings(&names, |sightings| sightings.first_circle(&asks.parts));
+        self.balance_among(circle, asks).await
+    }
+
+    /// Gives these limits to the parts that have lost them.
+    pub(super) async fn restore_limits(&self, own: usize, names: Vec<Key>) -> Result<()> {
+        self.balance_among(self.all_indexes(), Asks::of(own, names, 0)).await.map(drop)
+    }
+
+    #[boxed]
+    async fn balance_among(&self, mut circle: BTreeSet<usize>, asks: Asks) -> Result<Balanced> {
+        let Asks { parts: mut askers, limits, weights, arriving } = asks;
+        let mut outcome = Balanced { has_capacity: true, changed: BTreeSet::new() };
+        let (mut names, first_askers) = (Vec::from_iter(limits), askers.clone());
         for _ in 0..MAX_ROUNDS {
-            let mut writes = Writes::new();
-            for mut survey in self.survey_from(own, &std::mem::take(&mut names)).await? {
-                if let Some(reading) = &mut survey.parts[own] {
-                    reading.arriving = arriving as u64;
-                    reading.weight = weights.get(&survey.name[..]).copied();
+            if names.is_empty() {
+                break;
+            }
+            let (mut writes, mut receivers) = (Writes::new(), BTreeSet::new());
+            let mut round = Round::new(self, askers.clone(), std::mem::take(&mut names), arriving as u64);
+            round.read_around(circle).await?;
+            for mut survey in round.surveys {
+                let name = survey.name.to_vec();
+                for ((index, _), weight) in weights.iter().filter(|((_, limit), _)| *limit == name) {
+                    survey.parts[*index].iter_mut().for_each(|reading| reading.weight = Some(*weight));
                 }
                 outcome.has_capacity &= survey.has_capacity();
                 let next = survey.balance();
-                names.extend((!next.is_empty()).then(|| survey.name.to_vec()));
+                receivers.extend(
+                    self.by_sightings(std::slice::from_ref(&name), |sightings| sightings.receivers(&next)),
+                );
+                names.extend((!next.is_empty()).then_some(name));
                 writes.extend(next);
             }
-            if writes.is_empty() {
+            let written: BTreeSet<_> = writes.iter().map(|(index, _)| *index).collect();
+            outcome.changed.extend(&written & &first_askers);
+            if !self.write(writes).await? {
+                receivers.extend(written);
+            } else if receivers.is_empty() {
                 break;
             }
-            outcome.has_changed_own |= writes.iter().any(|(index, _)| *index == own);
-            self.write(writes).await?;
+            // The other askers have got their answer.
+            if !askers.is_disjoint(&receivers) {
+                askers = &askers & &receivers;
+            }
+            circle = self.by_sightings(&names, |sightings| sightings.first_circle(&(&askers | &receivers)));
         }
         Ok(outcome)
     }
@@ -176,10 +167,11 @@ impl Parts {
 }
 
 /// The outcome of [`Parts::balance`].
-pub(crate) struct Balanced {
+struct Balanced {
     /// Whether the whole limits let the arriving tasks wait.
     has_capacity: bool,
-    pub(crate) has_changed_own: bool,
+    /// The asking parts whose grants it has changed.
+    changed: BTreeSet<usize>,
 }
 
 impl Pool {
@@ -209,12 +201,12 @@ impl Pool {
                     continue;
                 }
                 let limits = parts.limits_of(&self.template(new, false).spec);
-                let balanced = parts.balance(own, limits, new.payloads.len(), &BTreeMap::new()).await;
+                let balanced = parts.balance(Asks::of(own, limits, new.payloads.len())).await;
                 let balanced = balanced.map_err(|error| error.with_maybe_applied(refusal.maybe_applied()))?;
                 if !balanced.has_capacity {
                     return Err(refusal);
                 }
-                if !balanced.has_changed_own {
+                if balanced.changed.is_empty() {
                     // Most likely a limit of this part alone is full, and one more attempt shows that.
                     attempts = MAX_CAPACITY_ATTEMPTS;
                 }
@@ -236,8 +228,9 @@ impl PartedPool<'_> {
         let mut patience = SLOW_PART;
         let mut rounds = 0;
         loop {
-            let (mut surveys, failure) = parts.survey(std::slice::from_ref(&name), patience).await;
-            let survey = surveys.swap_remove(0);
+            let mut round = Round::new(parts, BTreeSet::new(), vec![name.clone()], 0);
+            let failure = round.read_within(&parts.all_indexes(), patience).await;
+            let survey = round.surveys.swap_remove(0);
             let is_set = survey.limit() == limit && survey.is_in_force();
             if is_set && rounds == 0 && survey.parts.iter().any(Option::is_some) {
                 return Ok(());

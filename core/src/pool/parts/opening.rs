@@ -15,9 +15,9 @@ use ponos_pool_model::pool::keys;
 use ponos_pool_model::pool::parts::Directory;
 use ponos_pool_model::pool::wire::Wire;
 
-use super::{Parts, Role, SLOW_PART};
+use super::{Parts, Role};
 use crate::handle::{ClientContext, Handle};
-use crate::pool::shared::spreader::Spreader;
+use crate::parts::{Doubts, SHARD_PATIENCE, SLOW_PART, Spreader, ask_all, copy_of_lost, unless_missing};
 use crate::pool::shared::waiters::Waiters;
 use crate::pool::{Pool, PoolOptions, Shared};
 
@@ -41,7 +41,13 @@ impl Pool {
                 parts.members.iter().map(|part| Handle::apart(part.clone(), client)).collect()
             });
         }
-        Ok(Self { shared, tenant: "".into(), names_tenant: false, middleware: Default::default() })
+        Ok(Self {
+            shared,
+            tenant: "".into(),
+            names_tenant: false,
+            middleware: Default::default(),
+            missing_parts: Vec::new(),
+        })
     }
 }
 
@@ -86,6 +92,15 @@ pub(crate) async fn open(client: &ClientContext, id: &PoolId, options: &PoolOpti
 
 async fn find(client: &ClientContext, id: &PoolId, options: &PoolOptions) -> Result<Found> {
     let engine = &*client.engine;
+    if let Some(copy) = lost_directory(engine, id).await {
+        if options.inspect {
+            return Ok(Found::Directory(copy));
+        }
+        let restoring = async { create(&*link(engine, id.clone()).await?, &copy).await };
+        if let Some(stored) = time::within(time::after(client.timeout), "opening", restoring).await? {
+            return Ok(Found::Directory(stored));
+        }
+    }
     if let Some(parts) = options.parts.filter(|parts| *parts > 1 && !options.inspect) {
         let wanted = Directory {
             settings: options.settings(),
@@ -95,7 +110,12 @@ async fn find(client: &ClientContext, id: &PoolId, options: &PoolOptions) -> Res
         let creating = async {
             // This refuses a pool of format 2, which has no header that would refuse the directory.
             engine.inspect_pool(id.clone(), Weak::<Waiters>::new()).await?;
-            create(&*engine.pool(id.clone(), Weak::<Waiters>::new()).await?, &wanted).await
+            let link = engine.pool(id.clone(), Weak::<Waiters>::new()).await?;
+            if let Some(stored) = read(&*link).await? {
+                return Ok(Some(stored));
+            }
+            check_rights(engine, id, parts).await?;
+            create(&*link, &wanted).await
         };
         if let Some(stored) = time::within(time::after(client.timeout), "opening", creating).await? {
             return Ok(Found::Directory(stored));
@@ -111,6 +131,17 @@ async fn find(client: &ClientContext, id: &PoolId, options: &PoolOptions) -> Res
         }
         opened => opened.map(Found::Single),
     }
+}
+
+/// The directory of a pool, if only its copy is left.
+#[boxed]
+pub(crate) async fn lost_directory(engine: &dyn Engine, id: &PoolId) -> Option<Directory> {
+    if !engine.is_cluster() {
+        return None;
+    }
+    let is_free =
+        async { Ok(link(engine, id.clone()).await?.get(&[keys::HEADER.to_vec()]).await? == [None]) };
+    copy_of_lost(is_free, async { read(&*link(engine, copy_of(id)).await?).await }).await
 }
 
 async fn open_parts(
@@ -144,7 +175,11 @@ async fn open_parts(
             Arc::new(member)
         };
         Parts {
-            spreader: Spreader::new(directory.count()),
+            spreader: Spreader::new(directory.count(), engine.has_shards()),
+            doubts: Doubts::new(directory.count(), engine.has_shards()),
+            sightings: Default::default(),
+            asks: Default::default(),
+            balancing: Default::default(),
             members: members.into_iter().map(adopt).collect(),
             making_capacity: Arc::default(),
             directory,
@@ -152,39 +187,55 @@ async fn open_parts(
         }
     });
     if !options.inspect {
-        let creating = try_join_all(parts.members.iter().map(|member| create_part(member)));
-        tokio::try_join!(biased; creating, parts.store_copy())?;
+        parts.create().await?;
     }
     parted.role = Role::Parted(parts);
     Ok(Arc::new(parted))
 }
 
-/// A part that is down is created by its first command.
-async fn create_part(part: &Shared) -> Result<()> {
+/// Returns whether it was absent. A part that is down is created by its first command.
+async fn create_part(part: &Shared) -> Result<Option<bool>> {
     let creating = async {
         // Each shard has rights and settings of its own, which this checks.
-        part.engine.pool(part.id.clone(), Weak::<Waiters>::new()).await?;
-        part.options.check_stored(&part.link.open(part.options.settings(), part.timeout).await?)
+        let checking = part.engine.pool(part.id.clone(), Weak::<Waiters>::new());
+        let (_, header) = tokio::try_join!(biased; checking, part.header())?;
+        part.create_alone().await.map(|()| header.format == 0)
     };
     let created = time::within(time::after(part.timeout), "opening", creating).await;
-    unless_outage(created.map_err(|error| part.role.note_failure(error)))
+    unless_missing(created.map_err(|error| part.role.note_failure(error)))
 }
 
-fn unless_outage(outcome: Result<()>) -> Result<()> {
-    outcome.or_else(|error| if error.is_outage() { Ok(()) } else { Err(error) })
+/// Refuses a user who could create the directory and not its parts. Without parts, that user could not open the pool any more.
+async fn check_rights(engine: &dyn Engine, id: &PoolId, count: usize) -> Result<()> {
+    let ids = [id.clone(), copy_of(id)].into_iter().chain(Part::all(count).map(|part| part_of(id, part)));
+    let checks: Vec<_> = ids.map(|id| engine.pool(id, Weak::<Waiters>::new())).collect();
+    ask_all(SHARD_PATIENCE, checks)
+        .await
+        .into_iter()
+        .try_for_each(|checked| unless_missing(checked).map(drop))
 }
 
 impl Parts {
+    /// Creates the parts that are absent. The copy comes last: see [`was_created`](ponos_pool_model::pool::parts::was_created).
+    #[boxed]
+    async fn create(&self) -> Result<()> {
+        let creations: Vec<_> = self.members.iter().map(|member| create_part(member)).collect();
+        let were_absent = try_join_all(creations).await?;
+        let new: Vec<_> = (0..were_absent.len()).filter(|index| were_absent[*index] == Some(true)).collect();
+        if let Some(first) = new.first().filter(|_| were_absent.contains(&Some(false))) {
+            unless_missing(self.adopt(*first, &new).await)?;
+        }
+        let patience = if were_absent.contains(&None) { SHARD_PATIENCE } else { self.members[0].timeout };
+        unless_missing(time::within(time::after(patience), "opening", self.store_copy()).await).map(drop)
+    }
+
     async fn store_copy(&self) -> Result<()> {
         let link = &*self.links[1];
-        let storing = async {
-            if create(link, &self.directory).await?.as_ref() != Some(&self.directory) {
-                link.destroy().await?;
-                create(link, &self.directory).await?;
-            }
-            Ok(())
-        };
-        unless_outage(time::within(time::after(self.members[0].timeout), "opening", storing).await)
+        if create(link, &self.directory).await?.as_ref() != Some(&self.directory) {
+            link.destroy().await?;
+            create(link, &self.directory).await?;
+        }
+        Ok(())
     }
 
     /// To be called before a lost part is created again. Without its directory, other programs would make a second pool of this name.
@@ -206,7 +257,9 @@ pub(crate) async fn destroy(engine: &dyn Engine, id: PoolId) -> Result<bool> {
     // A damaged pool has to be destroyed too.
     let directory =
         read(&*parted).await.or_else(|error| if error.is_outage() { Err(error) } else { Ok(None) })?;
-    if let Some(directory) = directory {
+    let lost = if directory.is_none() { lost_directory(engine, &id).await } else { None };
+    let had_parts = lost.is_some();
+    if let Some(directory) = directory.or(lost) {
         let id = &id;
         let destroy_part = |part: Part| async move {
             link(engine, part_of(id, part)).await?.destroy().await.map_err(|error| part.explain(error))
@@ -217,7 +270,7 @@ pub(crate) async fn destroy(engine: &dyn Engine, id: PoolId) -> Result<bool> {
         link(engine, copy_of(id)).await?.destroy().await?;
     }
     // The directory goes last, so that a second call finds the parts that are left.
-    parted.destroy().await
+    Ok(parted.destroy().await? || had_parts)
 }
 
 fn part_of(id: &PoolId, part: Part) -> PoolId {

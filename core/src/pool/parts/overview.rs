@@ -75,7 +75,7 @@ impl PartedPool<'_> {
         blocked.sort_by_key(|each| Reverse(each.oldest));
         Ok(PoolInfo {
             parts: infos.len(),
-            paused: infos.iter().any(|info| info.paused),
+            paused: infos.iter().all(|info| info.paused),
             kinds: merged(kinds, |each| each.kind.clone(), join_kinds),
             waiting,
             blocked,
@@ -94,14 +94,18 @@ impl PartedPool<'_> {
     #[boxed]
     pub(crate) async fn limits(&self) -> Result<Vec<LimitInfo>> {
         let lists = self.gather(None, |part| async move { part.limits().await }).await?;
-        Ok(merged(
-            lists,
-            |each| each.whose.clone(),
-            |sum, other| {
-                add!(sum += other: waiting running);
-                sum.paused |= other.paused;
-            },
-        ))
+        let parts = lists.len();
+        let mut pauses = BTreeMap::<_, usize>::new();
+        for limit in lists.iter().flatten().filter(|limit| limit.paused) {
+            *pauses.entry(limit.whose.clone()).or_default() += 1;
+        }
+        let mut limits =
+            merged(lists, |each| each.whose.clone(), |sum, other| add!(sum += other: waiting running));
+        for limit in &mut limits {
+            let needed = if self.parts.is_divided(&limit.whose.key()) { parts } else { 1 };
+            limit.paused = pauses.get(&limit.whose).is_some_and(|paused| *paused >= needed);
+        }
+        Ok(limits)
     }
 
     #[boxed]

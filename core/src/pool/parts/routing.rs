@@ -4,8 +4,7 @@
 
 use std::borrow::Cow;
 
-use futures_util::future::try_join_all;
-use ponos_base::time;
+use futures_util::future::{TryFutureExt, try_join_all};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::keys;
@@ -14,7 +13,7 @@ use ponos_pool_model::pool::records::Spec;
 use ponos_pool_model::pool::task::split_id;
 use smol_str::SmolStr;
 
-use super::{PartedPool, Parts, SLOW_PART};
+use super::PartedPool;
 use crate::pool::options::check_name;
 use crate::pool::produce::enqueue::explain_refusal;
 use crate::pool::produce::schedule;
@@ -22,6 +21,9 @@ use crate::pool::shared::location::{Location, first_found};
 use crate::pool::shared::reads::of_several_tenants;
 use crate::pool::shared::task::gone;
 use crate::pool::{NewTasks, Pool, Shared, TaskOptions};
+
+/// This many tasks without a home go to one part in a row.
+const TASKS_PER_TURN: u64 = 64;
 
 const FOLLOWER_AND_PREDECESSORS: &str = "a task and those that it comes after";
 
@@ -45,6 +47,15 @@ impl Pool {
     pub(crate) async fn part_for(&self, new: &NewTasks) -> Result<Cow<'_, Self>> {
         let Some(parted) = self.parts() else { return Ok(Cow::Borrowed(self)) };
         parted.part_for(new).await.map(Cow::Owned)
+    }
+
+    /// Takes in the outcome of adding tasks to this part. Returns whether they should go to another.
+    pub(crate) fn should_try_another_part<T>(&self, new: &NewTasks, outcome: &Result<T>) -> bool {
+        let Some((index, parts)) = self.shared.role.as_part() else { return false };
+        parts.spreader.note(index, outcome);
+        parts.spreader.may_try_another(outcome)
+            && new.options.after.is_empty()
+            && home(&parts.directory, &new.options).is_none()
     }
 
     /// The pool itself, or its part with this tenant's resident or schedule: see [`Pool::with_key`].
@@ -76,18 +87,6 @@ impl Shared {
     }
 }
 
-impl Parts {
-    /// The part for the next tasks without a home.
-    async fn any_part(&self, tasks: usize) -> usize {
-        if let Some(index) = self.spreader.take_due_probe()
-            && time::within(time::after(SLOW_PART), "the answer", self.members[index].header()).await.is_ok()
-        {
-            self.spreader.readmit(index);
-        }
-        self.spreader.next(tasks, self.members.len())
-    }
-}
-
 impl PartedPool<'_> {
     pub(crate) fn location(self, id: &str) -> Location {
         match self.parts.directory.part_of_id(id) {
@@ -114,7 +113,10 @@ impl PartedPool<'_> {
         self.check_predecessors(&new.options)?;
         let index = match home {
             Some(home) => directory.part(home),
-            None => self.parts.any_part(new.payloads.len()).await,
+            None => {
+                let probe = |index: usize| self.parts.members[index].header().map_ok(drop);
+                self.parts.spreader.choose(new.payloads.len() as u64, TASKS_PER_TURN, probe).await
+            }
         };
         Ok(self.part(index))
     }

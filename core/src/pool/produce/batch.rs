@@ -143,13 +143,19 @@ impl Pool {
                 .parts()
                 .zip(last.as_ref())
                 .map_or(Ok(&new), |(parted, last)| parted.anchor_of_batch(&new, last))?;
-            self.part_for(anchor).await?.add_batch(&new, last, options.then_needs_success).await
+            loop {
+                let part = self.part_for(anchor).await?;
+                let added = part.add_batch(&new, last.as_ref(), options.then_needs_success).await;
+                if self.parts().is_none() || !part.should_try_another_part(anchor, &added) {
+                    return added;
+                }
+            }
         };
         added.await.map_err(|error| error.at("pool.enqueue_many", self.name()))
     }
 
     #[boxed]
-    async fn add_batch(&self, new: &NewTasks, last: Option<NewTasks>, needs_success: bool) -> Result<Batch> {
+    async fn add_batch(&self, new: &NewTasks, last: Option<&NewTasks>, needs_success: bool) -> Result<Batch> {
         let name = new.options.id.as_deref().map_or_else(|| self.shared.new_name(), Into::into);
         let id = |suffix: &dyn std::fmt::Display| task::id(&new.options.tenant, &format!("{name}-{suffix}"));
         let mut ids: Vec<TaskId> = (0..new.payloads.len()).map(|number| id(&number)).collect();
@@ -158,13 +164,13 @@ impl Pool {
         let shape = keys::Key::new()
             .number(ids.len() as u64)
             .name(&new.kind)
-            .then(last.as_ref().map_or("", |last| &last.kind));
+            .then(last.map_or("", |last| &last.kind));
         if let Some(last) = last {
-            let times = self.command(&last, &[], false);
+            let times = self.command(last, &[], false);
             let body = Options { batch: ids.len() as u32, ..last.options.stored() };
             // A member follows the others as any task follows those that it comes after.
             let batch = if needs_success { InBatch::Member } else { InBatch::Last };
-            let spec = Spec { batch, ..self.template(&last, false).spec };
+            let spec = Spec { batch, ..self.template(last, false).spec };
             add = Add {
                 last: id(&task::LAST_OF_BATCH),
                 last_spec: spec.encode(),

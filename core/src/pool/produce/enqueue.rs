@@ -102,7 +102,13 @@ impl Pool {
         let added = async {
             let _pass = self.shared.enter()?;
             let new = self.prepare_enqueue(kind, payload.into(), options)?;
-            self.part_for(&new).await?.add_one(new, false, Claim::default()).await
+            loop {
+                let part = self.part_for(&new).await?;
+                let added = part.add_one(&new, false, Claim::default()).await;
+                if self.parts().is_none() || !part.should_try_another_part(&new, &added) {
+                    return added;
+                }
+            }
         };
         added
             .instrument(span("pool.enqueue", self.name()))
@@ -237,10 +243,10 @@ impl Pool {
     }
 
     /// Adds one task or resident. With a `parent`, only while that run counts.
-    pub(crate) async fn add_one(&self, new: NewTasks, is_resident: bool, parent: Claim) -> Result<Task> {
-        let (id, add) = self.add_of_one(&new, is_resident);
-        let added = self.add_or_replace(&new, &id, Add { parent, ..add }).await;
-        Ok(match added.map_err(|error| explain_refusal(&new, is_resident, error))? {
+    pub(crate) async fn add_one(&self, new: &NewTasks, is_resident: bool, parent: Claim) -> Result<Task> {
+        let (id, add) = self.add_of_one(new, is_resident);
+        let added = self.add_or_replace(new, &id, Add { parent, ..add }).await;
+        Ok(match added.map_err(|error| explain_refusal(new, is_resident, error))? {
             Some(other) => self.handle(other),
             None => Task { is_new: true, ..self.handle(id) },
         })

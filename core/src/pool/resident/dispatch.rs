@@ -81,7 +81,7 @@ impl Pool {
                 return Err(Error::invalid("a resident is known by its key, and by nothing else"));
             }
             new.options.key = Some(key.to_owned());
-            self.part_for(&new).await?.add_one(new, true, Claim::default()).await
+            self.part_for(&new).await?.add_one(&new, true, Claim::default()).await
         };
         added.await.map_err(|error| error.at("pool.dispatch", self.name()))
     }

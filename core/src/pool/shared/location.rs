@@ -11,9 +11,9 @@ use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::task::split_id;
 use ponos_pool_model::pool::{TaskId, keys};
 
-use super::role::SLOW_PART;
 use super::{NAME_LENGTH, Shared};
 use crate::handle::Handle;
+use crate::parts::SLOW_PART;
 
 /// The pool or part that has a task. Until [`Location::find`] has found the task, it is the likeliest part.
 #[derive(Clone, Debug)]

@@ -12,7 +12,6 @@ pub(super) mod patience;
 pub(super) mod reads;
 pub(super) mod role;
 pub(super) mod scan;
-pub(super) mod spreader;
 pub(super) mod states;
 pub(super) mod task;
 pub(super) mod waiters;
@@ -164,9 +163,14 @@ impl Shared {
     /// Creates or migrates the pool if that is needed, and checks its settings.
     #[boxed]
     async fn create(&self) -> Result<()> {
-        if let Some((_, parts)) = self.role.as_part() {
-            parts.restore_directory().await?;
-        }
+        let Some((index, parts)) = self.role.as_part() else { return self.create_alone().await };
+        parts.restore_directory().await?;
+        self.create_alone().await?;
+        parts.adopt(index, &[index]).await
+    }
+
+    /// The same, without regard to other parts.
+    pub(super) async fn create_alone(&self) -> Result<()> {
         self.options.check_stored(&self.link.open(self.options.settings(), self.timeout).await?)
     }
 

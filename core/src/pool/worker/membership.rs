@@ -38,6 +38,7 @@ impl Runner {
             retention: Some(self.retention()),
             activity: Some(Activity::default()),
         };
+        shared.agree_with_other_parts().await?;
         self.declare_options().await?;
         let me = self.new_id(&member).await?;
         let before = {
@@ -156,7 +157,10 @@ impl Runner {
                 self.sync_now();
                 self.tasks.spawn(self.clone().restore_heartbeats(me));
             }
-            Err(error) => tracing::debug!(pool = self.pool.name(), %error, "the lease was not renewed"),
+            Err(error) => {
+                shared.role.doubt();
+                tracing::debug!(pool = self.pool.name(), %error, "the lease was not renewed");
+            }
         }
     }
 
@@ -210,6 +214,7 @@ impl Runner {
             pool = self.pool.name(),
             "others have taken this worker for dead, or the server has lost data: it stops what runs and joins again"
         );
+        self.pool.shared.role.doubt();
         self.state.lock().session.has_joined = false;
         self.lease.change(|lease, _| lease.revoke());
     }
@@ -232,6 +237,7 @@ impl Runner {
     /// Reports a failure of the worker's own calls. While the server is away, the warning about the lease says enough.
     pub(super) fn report(&self, error: &Error) {
         if error.is_outage() || error.kind() == ErrorKind::Closed {
+            self.pool.shared.role.doubt();
             tracing::debug!(pool = self.pool.name(), %error, "the pool is not in reach");
         } else {
             tracing::warn!(pool = self.pool.name(), %error, "the worker cannot use the pool");

@@ -109,6 +109,8 @@ impl Runner {
         loop {
             let step = if self.is_closing() && !is_draining {
                 self.drain().await.map(|()| is_draining = true)
+            } else if !is_draining && self.pool.shared.is_doubtful() {
+                self.without_blocking_others(self.pool.shared.agree_with_other_parts()).await
             } else {
                 let next = self.next();
                 self.pass_capacity_on();

@@ -2,7 +2,6 @@
 
 use std::future::pending;
 use std::sync::Weak;
-use std::time::Duration;
 
 use futures_util::future::{TryFutureExt, try_join_all};
 use ponos_base::time;
@@ -17,11 +16,9 @@ use ponos_model::stream::log::{KEEP_ALL, Publish};
 use ponos_store::object::{Kind, Object};
 
 use crate::handle::ClientContext;
+use crate::parts::{SHARD_PATIENCE, ask_all, copy_of_lost, unless_missing};
 use crate::stream::Shared;
 use crate::stream::local::LocalStream;
-
-/// How long a call waits for a shard that it can do without.
-pub(super) const SHARD_PATIENCE: Duration = Duration::from_secs(1);
 
 /// The place of a directory: the user's scope and name.
 #[derive(Clone)]
@@ -54,6 +51,16 @@ impl DirectoryLink {
             time::within(time::after(self.client.timeout), "reading the number of parts", reading).await?;
         let tail = tail.filter(|tail| !tail.has_expired(engine.now()));
         Ok(tail.map(|tail| Directory::decode(&tail.codec).unwrap_or_else(|| Directory::new(1, &tail.codec))))
+    }
+
+    /// The directory, if only its copy is left.
+    #[boxed]
+    pub(crate) async fn lost(&self) -> Option<Directory> {
+        if !self.client.engine.is_cluster() {
+            return None;
+        }
+        let is_free = self.read().map_ok(|found| found.is_none());
+        copy_of_lost(is_free, self.copy().read()).await.filter(|copy| copy.count > 1)
     }
 
     /// Gives the directory time to answer, and then reads its copy. It waits for ever if there is none.
@@ -98,6 +105,9 @@ impl DirectoryLink {
         if let Some(found) = self.read().await? {
             return Ok(found);
         }
+        if parts::owner_of(&self.id.scope).is_none() {
+            self.check_rights(wanted.count).await?;
+        }
         match time::within(
             time::after(self.client.timeout),
             "storing the number of parts",
@@ -109,6 +119,22 @@ impl DirectoryLink {
             Err(error) if error.kind() == ErrorKind::Invalid => self.read().await?.ok_or(error),
             created => created.map(|()| wanted.clone()),
         }
+    }
+
+    /// Refuses a user who could create the directory and not its parts. Without parts, that user could not open the stream any more.
+    async fn check_rights(&self, count: usize) -> Result<()> {
+        let ids = [self.id.clone(), self.copy().id]
+            .into_iter()
+            .chain(Part::all(count).map(|part| self.id_of(part)));
+        let checks: Vec<_> =
+            ids.map(|id| self.client.engine.stream(id, Weak::<LocalStream>::new())).collect();
+        let checking = async { Ok(ask_all(SHARD_PATIENCE, checks).await) };
+        let checks = time::within(time::after(self.client.timeout), "opening", checking).await?;
+        checks.into_iter().try_for_each(|checked| unless_missing(checked).map(drop))
+    }
+
+    pub(super) fn id_of(&self, part: Part) -> StreamId {
+        StreamId { scope: part.scope(&self.id.scope), ..self.id.clone() }
     }
 
     async fn remove(&self) -> Result<bool> {
@@ -146,8 +172,7 @@ impl DirectoryLink {
         // It ends before the caller's time does, so that the error names the part.
         let deadline = time::after(self.client.timeout * 3 / 4);
         let destroy = |part: Part| {
-            let id = StreamId { scope: part.scope(&self.id.scope), ..self.id.clone() };
-            time::within(deadline, "destroying", Shared::destroy(&self.client, id))
+            time::within(deadline, "destroying", Shared::destroy(&self.client, self.id_of(part)))
                 .map_err(move |error| part.explain(error))
         };
         let partly = |error: Error| error.with_maybe_applied(true);

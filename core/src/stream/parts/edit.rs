@@ -73,6 +73,8 @@ impl Parted {
 
     #[boxed]
     pub(in crate::stream) async fn delete_group(&self, group: &str) -> Result<bool> {
+        // A group that is left in one part would come back in all.
+        self.read_all(|part| part.shared.ask()).await?;
         Ok(self.change_all(|part| part.delete_group(group)).await?.contains(&true))
     }
 

@@ -24,7 +24,7 @@ impl Parted {
             }
         }
         Ok(GroupDetails {
-            paused: parts.iter().any(|part| part.paused),
+            paused: parts.iter().all(|part| part.paused),
             position: total(parts.iter().map(|part| part.position.seq).sum()),
             causes: by_cause.into_values().map(most_urgent).collect(),
             oldest: parts.iter().map(|part| part.oldest).max().unwrap_or_default(),

@@ -22,10 +22,17 @@ impl Parted {
         if infos.len() < self.streams.len() {
             self.report_lost_part().await?;
         }
-        let count = self.streams.len() as u64;
+        // A part that does not exist yet gets the settings of the others.
+        let absent = std::iter::repeat_n(of_part, self.streams.len() - infos.len());
+        let sum = |limit: fn(&StreamSettings) -> u64| {
+            settings.iter().chain(absent.clone()).map(limit).fold(0, u64::saturating_add)
+        };
+        let longest_age =
+            settings.iter().map(|part| part.max_age).reduce(|one, other| Some(one?.max(other?)));
         let settings = StreamSettings {
-            max_len: of_part.max_len.saturating_mul(count),
-            max_bytes: of_part.max_bytes.saturating_mul(count),
+            max_len: sum(|part| part.max_len),
+            max_bytes: sum(|part| part.max_bytes),
+            max_age: longest_age.flatten(),
             expires: settings.iter().filter_map(|part| part.expires).min(),
             ..*of_part
         };

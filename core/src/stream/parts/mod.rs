@@ -3,6 +3,7 @@
 //! This layer chooses the part of a call, or asks all parts and adds up their answers. Each part keeps all rules of a stream by itself.
 //! Guarantees: a key is always in the same part. A call that needs a missing part fails and names it; other calls do not wait for it.
 
+mod agreement;
 mod deletions;
 mod directory;
 mod edit;
@@ -40,6 +41,7 @@ use ponos_model::stream::bookmark;
 use ponos_model::stream::record::EventId;
 
 use super::Stream;
+use crate::parts::unless_missing;
 
 /// The parts of one handle: a handle of each, which ends with it.
 pub(super) struct Parted {
@@ -101,14 +103,6 @@ pub(super) fn no_steps() -> Error {
         "atomic steps",
         "each part is in a scope of its own: write first, and make the write safe to repeat",
     )
-}
-
-/// `None` in place of the error of a part that is missing.
-fn unless_missing<T>(outcome: Result<T>) -> Result<Option<T>> {
-    match outcome {
-        Err(error) if error.is_outage() => Ok(None),
-        outcome => outcome.map(Some),
-    }
 }
 
 /// The answers of the parts that can be reached. It fails if none can.

@@ -10,6 +10,7 @@ use ponos_model::stream::directory::Directory;
 
 use super::{DirectoryLink, Parted, reachable, refusal, unless_missing};
 use crate::handle::Handle;
+use crate::parts::{SHARD_PATIENCE, ask_all};
 use crate::stream::{Shared, Stream, StreamOptions};
 
 /// What a name has turned out to be.
@@ -28,7 +29,11 @@ impl DirectoryLink {
     ) -> Result<Opened> {
         let named = options.parts.filter(|_| !options.inspect);
         parts::check(&self.id.scope, named.unwrap_or(1))?;
-        let found = if let Some(count @ 2..) = named {
+        let is_known = !known.is_empty() && known.iter().all(|shared| shared.exists_without_parts());
+        let lost = if is_known { None } else { self.lost().await };
+        let found = if let Some(copy) = lost {
+            if options.inspect { copy } else { self.establish(&copy).await? }
+        } else if let Some(count @ 2..) = named {
             check_policy(options.policy())?;
             self.establish(&Directory::new(count, &options.codec)).await?
         } else {
@@ -91,10 +96,14 @@ impl Stream {
             Policy { max_len: policy.max_len.map(share), max_bytes: policy.max_bytes.map(share), ..policy };
         let streams = set.new_handles().ok_or_else(|| shared.closed())?;
         let parted = shared.own.parted.get_or_init(|| Parted { set, streams });
-        let outcomes = reachable(parted.each(|part| prepare(part, policy)).await)?;
+        // A scrape of the metrics has no time to wait for a shard that is down.
+        let patience = if shared.is_inspected { SHARD_PATIENCE } else { shared.timeout };
+        let preparations: Vec<_> = parted.streams.iter().map(|part| prepare(part, policy)).collect();
+        let outcomes = reachable(ask_all(patience, preparations).await)?;
         for (index, outcome) in outcomes.iter().enumerate() {
             if outcome.is_none() {
-                parted.set.set_missing(index, true);
+                parted.set.spreader.avoid(index);
+                parted.set.doubts.set(index, true);
             }
         }
         parted.set.confirm_existing_parts();
@@ -104,6 +113,7 @@ impl Stream {
             unless_missing(parted.report_lost_part().await)?;
             unless_missing(parted.begin_together().await)?;
         }
+        parted.set.doubt_unequal_settings();
         Ok(Self { shared })
     }
 }
@@ -115,5 +125,5 @@ async fn prepare(part: &Stream, policy: Policy) -> Result<()> {
         let was_read = shared.tracker.reading().at > 0;
         if was_read { Ok(()) } else { shared.ask().await.map(drop) }
     };
-    shared.client.through_outages(attempt).await
+    shared.client.through_outages(attempt).await.map_err(|error| shared.explain(error))
 }

@@ -1,12 +1,20 @@
 //! The existence of the parts. They are created together, so one that is absent beside the others has lost its data.
 
+use std::sync::Weak;
+
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
+use ponos_model::parts::Part;
+use ponos_model::policy::Policy;
+use ponos_store::object::{Kind, Object};
 
-use super::Parted;
-use super::directory::{SHARD_PATIENCE, create_empty};
+use super::directory::create_empty;
+use super::{PartSet, Parted};
+use crate::expiry::PolicyTracker;
+use crate::parts::{SHARD_PATIENCE, SLOW_PART, ask_all, unless_missing};
+use crate::stream::local::LocalStream;
 use crate::stream::{Shared, Stream};
 
 impl Parted {
@@ -35,7 +43,16 @@ impl Parted {
         };
         // A reading may be older than a `destroy`.
         if self.set.iter().any(seems_alive) && self.exists().await? {
-            self.change_all(create_if_absent).await?;
+            (0..self.streams.len()).for_each(|index| self.set.doubts.set(index, true));
+            let creations: Vec<_> = self.streams.iter().map(create_if_absent).collect();
+            let created = ask_all(SLOW_PART, creations).await;
+            if let Some(own) = created.iter().position(Result::is_ok) {
+                self.set.agree(own, None).await?;
+            }
+            // A slow part gets the whole timeout.
+            if created.iter().any(Result::is_err) {
+                self.change_all(create_if_absent).await?;
+            }
             self.set.confirm_existing_parts();
         }
         Ok(())
@@ -83,11 +100,96 @@ impl Parted {
     }
 }
 
+impl Parted {
+    /// The parts that answer and have their data, so that metrics go on for those. Without any, it is all parts.
+    #[boxed]
+    pub(in crate::stream) async fn without_missing_parts(&self) -> Result<Self> {
+        let reads: Vec<_> = self.streams.iter().map(part_exists).collect();
+        let found = ask_all(SHARD_PATIENCE, reads)
+            .await
+            .into_iter()
+            .map(unless_missing)
+            .collect::<Result<Vec<_>>>()?;
+        let is_lost = found.contains(&Some(true))
+            && found.contains(&Some(false))
+            && (found.contains(&None) || self.report_lost_part().await.is_err());
+        let is_present = |part: &&Stream| match found[part.shared.part_index()] {
+            Some(exists) => exists || !is_lost,
+            None => !found.contains(&Some(true)),
+        };
+        Ok(Self { set: self.set.clone(), streams: self.streams.iter().filter(is_present).cloned().collect() })
+    }
+}
+
+impl PartSet {
+    /// Creates the other parts of a stream of dead letters, if the part `own` is about to be created by its first letter, or else if
+    /// it exists. Otherwise they would look lost.
+    #[boxed]
+    pub(super) async fn complete_dead_letter(
+        &self,
+        name: &str,
+        own: usize,
+        is_before_letter: bool,
+    ) -> Result<()> {
+        let (client, count) = (&self.link.client, self.directory.count);
+        let engine = &client.engine;
+        if !engine.has_shards() {
+            return Ok(());
+        }
+        let neighbour = self.link.neighbour(name);
+        let id_of = |index: usize| {
+            let mut id = neighbour.id_of(Part { index, count });
+            id.codec.clone_from(&self.directory.codec);
+            id
+        };
+        let object_of = |index: usize| Object::new(&id_of(index).scope, Kind::Stream, name, "");
+        let link_if_absent = |index: usize| {
+            let id = id_of(index);
+            async move {
+                let link = engine.stream(id, Weak::<LocalStream>::new()).await?;
+                let is_absent = link.tail().await?.is_none_or(|tail| tail.has_expired(engine.now()));
+                Ok::<_, Error>(is_absent.then_some(link))
+            }
+        };
+        let create = |index: usize, policy: Policy| {
+            let (finding, object) = (link_if_absent(index), object_of(index));
+            async move {
+                let Some(link) = finding.await? else { return Ok(()) };
+                let tracker = PolicyTracker::new(object.clone(), engine.clone(), client.expiry_task.clone());
+                tracker.fill_in(policy).await?;
+                create_empty(&*link).await?;
+                client.expiry_task.visit_soon(object);
+                Ok(())
+            }
+        };
+        let completing = async {
+            if link_if_absent(own).await?.is_some() != is_before_letter {
+                return Ok(());
+            }
+            let policy = engine.policy(object_of(own)).await?.policy;
+            let creations: Vec<_> =
+                (0..count).filter(|index| *index != own).map(|index| create(index, policy)).collect();
+            ask_all(SHARD_PATIENCE, creations).await.into_iter().collect()
+        };
+        time::within(time::after(client.timeout), "creating the parts of the dead letters", completing).await
+    }
+}
+
+impl Shared {
+    /// To be called before a dead letter is written. A part that is missing does not hold it up.
+    pub(in crate::stream) async fn before_dead_letter(&self, stream: &str) -> Result<()> {
+        let Some(set) = self.set.get().and_then(Weak::upgrade).filter(|_| !stream.is_empty()) else {
+            return Ok(());
+        };
+        unless_missing(set.complete_dead_letter(stream, self.part_index(), true).await).map(drop)
+    }
+}
+
 async fn part_exists(part: &Stream) -> Result<bool> {
     part.shared.ask().await.map(|tail| tail.is_some()).map_err(|error| part.shared.explain(error))
 }
 
-async fn create_if_absent(part: &Stream) -> Result<()> {
+pub(super) async fn create_if_absent(part: &Stream) -> Result<()> {
     let shared = &part.shared;
     if shared.ask().await?.is_some() {
         return Ok(());

@@ -3,6 +3,8 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures_util::future::TryFutureExt;
+use ponos_base::time;
 use ponos_engine::Statement;
 use ponos_macros::boxed;
 use ponos_model::error::{ErrorKind, Result};
@@ -20,12 +22,15 @@ impl Parted {
         payload: Bytes,
         mut options: PublishOptions,
     ) -> Result<Published> {
-        let part = self.route([&options])?;
+        let home = self.home_of([&options])?;
         if options.if_exists && self.exists().await? {
             options.if_exists = false;
         }
-        let outcome = part.publish_with(topic, payload, options).await;
-        Ok(named(part, self.after_publish(part, outcome).await?))
+        let publish = |part: Stream| {
+            let (payload, options) = (payload.clone(), options.clone());
+            async move { Ok(named(&part, part.publish_with(topic, payload, options).await?)) }
+        };
+        self.in_one_part(home, 1, publish).await
     }
 
     #[boxed]
@@ -33,17 +38,18 @@ impl Parted {
         &self,
         mut messages: Vec<Message>,
     ) -> Result<Vec<Published>> {
-        let part = self.route(messages.iter().map(|message| &message.options))?;
+        let home = self.home_of(messages.iter().map(|message| &message.options))?;
         if messages.iter().any(|message| message.options.if_exists) && self.exists().await? {
             messages.iter_mut().for_each(|message| message.options.if_exists = false);
         }
-        let outcome = part.publish_batch(messages).await;
-        Ok(self
-            .after_publish(part, outcome)
-            .await?
-            .into_iter()
-            .map(|published| named(part, published))
-            .collect())
+        let publish = |part: Stream| {
+            let messages = messages.clone();
+            async move {
+                let published = part.publish_batch(messages).await?;
+                Ok(published.into_iter().map(|published| named(&part, published)).collect())
+            }
+        };
+        self.in_one_part(home, messages.len() as u64, publish).await
     }
 
     pub(in crate::stream) fn publish_statement(
@@ -52,7 +58,8 @@ impl Parted {
         payload: Bytes,
         options: PublishOptions,
     ) -> Result<Statement> {
-        self.route([&options])?.publish_statement(topic, payload, options)
+        let any = || self.set.spreader.next(1, self.set.events_per_turn());
+        self.streams[self.home_of([&options])?.unwrap_or_else(any)].publish_statement(topic, payload, options)
     }
 
     #[boxed]
@@ -62,19 +69,26 @@ impl Parted {
         payload: Bytes,
         timeout: Duration,
     ) -> Result<Bytes> {
-        let part = self.route([&PublishOptions::default()])?;
-        match part.request(topic, payload, timeout).await {
-            // This says nothing about the part: no consumer may have replied.
-            Err(error) if error.kind() == ErrorKind::Timeout && error.maybe_applied() => Err(error),
-            outcome => self.after_publish(part, outcome).await,
-        }
+        self.set.check_current()?;
+        let request = |part: Stream| {
+            let payload = payload.clone();
+            async move {
+                match part.request(topic, payload, timeout).await {
+                    // This says nothing about the part: no consumer may have replied.
+                    Err(error) if error.kind() == ErrorKind::Timeout && error.maybe_applied() => {
+                        Ok(Err(error))
+                    }
+                    outcome => outcome.map(Ok),
+                }
+            }
+        };
+        self.in_one_part(None, 1, request).await?
     }
 
-    /// The one part of these events.
-    fn route<'a>(&self, events: impl IntoIterator<Item = &'a PublishOptions>) -> Result<&Stream> {
+    /// The index of the part of these events; `None` if any can take them.
+    fn home_of<'a>(&self, events: impl IntoIterator<Item = &'a PublishOptions>) -> Result<Option<usize>> {
         self.set.check_current()?;
         let mut common = None;
-        let mut count = 0;
         for options in events {
             if options.expect_last.is_some() {
                 return Err(refusal("expect_last", "each part numbers its own events"));
@@ -88,16 +102,33 @@ impl Parted {
                      concurrently (a dedup_id counts as the key of an event without one)",
                 ));
             }
-            count += 1;
         }
-        let by_name = common.map(|name| index_of(name.as_bytes(), self.streams.len()));
-        Ok(&self.streams[by_name.unwrap_or_else(|| self.set.take_turn(count))])
+        Ok(common.map(|name| index_of(name.as_bytes(), self.streams.len())))
     }
 
-    async fn after_publish<T>(&self, part: &Stream, outcome: Result<T>) -> Result<T> {
-        let index = part.shared.part_index();
-        self.set.set_missing(index, outcome.as_ref().is_err_and(|error| error.is_outage()));
-        let published = outcome.map_err(|error| part.shared.explain(error))?;
+    /// Publishes in the part `home`, or else in any that can take the events.
+    async fn in_one_part<T, F: Future<Output = Result<T>>>(
+        &self,
+        home: Option<usize>,
+        events: u64,
+        publish: impl Fn(Stream) -> F,
+    ) -> Result<T> {
+        let spreader = &self.set.spreader;
+        let probe = |index: usize| self.streams[index].shared.link.tail().map_ok(drop);
+        let probe =
+            |index: usize| time::within(self.streams[index].shared.deadline(), "the answer", probe(index));
+        let (index, outcome) = loop {
+            let index = match home {
+                Some(index) => index,
+                None => spreader.choose(events, self.set.events_per_turn(), probe).await,
+            };
+            let outcome = publish(self.streams[index].clone()).await;
+            spreader.note(index, &outcome);
+            if home.is_some() || !spreader.may_try_another(&outcome) {
+                break (index, outcome);
+            }
+        };
+        let published = outcome.map_err(|error| self.streams[index].shared.explain(error))?;
         if self.set.has_new_generation(index) {
             self.after_creation().await?;
         }

@@ -3,12 +3,11 @@
 //! Handles outlive a `destroy`, and a server may lose the directory. So it is written again whenever a part exists without it. If the
 //! name has gone to a stream with other parts meanwhile, all calls of these handles fail.
 
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use parking_lot::Mutex;
 use ponos_base::time;
 use ponos_engine::stream::{StreamId, StreamListener};
 use ponos_macros::boxed;
@@ -20,10 +19,11 @@ use super::DirectoryLink;
 use super::lazy_link::LazyLink;
 use super::strays::StrayCursor;
 use crate::handle::{Handle, OpenObject};
+use crate::parts::{Doubts, Spreader};
 use crate::stream::local::LocalStream;
 use crate::stream::{Shared, Stream};
 
-/// How often the directory is read, and missing parts are tried.
+/// How often the directory is read.
 const CHECK_INTERVAL: Duration = Duration::from_secs(3);
 
 /// A turn takes at most this fraction of what a part keeps, so that the parts together keep about the newest events.
@@ -33,8 +33,8 @@ pub(in crate::stream) struct PartSet {
     pub(super) link: DirectoryLink,
     pub(super) directory: Directory,
     parts: Vec<OpenPart>,
-    /// Absent until the first event without a key.
-    turn: Mutex<Option<Turn>>,
+    pub(super) spreader: Spreader,
+    pub(super) doubts: Doubts,
 }
 
 struct OpenPart {
@@ -43,13 +43,6 @@ struct OpenPart {
     anchor: Arc<Handle<Shared>>,
     /// The generation in which the directory was last checked for it.
     confirmed_generation: AtomicU64,
-    is_missing: AtomicBool,
-}
-
-/// The part that takes the events without a key now, and how many it has taken.
-struct Turn {
-    index: usize,
-    events: u64,
 }
 
 impl DirectoryLink {
@@ -64,15 +57,20 @@ impl DirectoryLink {
             shared.meters = parted.meters.clone();
             let object = OpenObject::new(shared.started(), &self.client);
             let anchor = object.handle().expect("a new object is open");
-            Ok(OpenPart { object, anchor, confirmed_generation: 0.into(), is_missing: false.into() })
+            Ok(OpenPart { object, anchor, confirmed_generation: 0.into() })
         };
         let parts = Part::all(directory.count).map(open).collect::<Result<_>>()?;
+        let has_shards = self.client.engine.has_shards();
         let set = Arc::new(PartSet {
             link: self.clone(),
             directory: directory.clone(),
             parts,
-            turn: Mutex::default(),
+            spreader: Spreader::new(directory.count, has_shards),
+            doubts: Doubts::new(directory.count, has_shards && !is_inspected),
         });
+        for part in set.iter() {
+            part.set.get_or_init(|| Arc::downgrade(&set));
+        }
         parted.tasks.spawn(keep_checking(Arc::downgrade(&set)));
         parted.parts = Some(set);
         Ok(Arc::new(parted))
@@ -108,30 +106,18 @@ impl PartSet {
         join_all(self.parts.iter().map(|part| part.object.close())).await;
     }
 
-    pub(super) fn set_missing(&self, index: usize, is_missing: bool) {
-        self.parts[index].is_missing.store(is_missing, Relaxed);
-    }
-
-    /// The part for events that may go to any.
-    pub(super) fn take_turn(&self, events: u64) -> usize {
-        let count = self.parts.len();
+    /// The number of events without a key that a part takes in a row. It also chooses the first such part.
+    pub(super) fn events_per_turn(&self) -> u64 {
         let max_len =
             self.iter().find_map(|part| Some(part.tracker.reading()).filter(|read| read.generation > 0));
         let max_len = max_len.and_then(|reading| reading.record.policy.max_len).unwrap_or(u64::MAX);
         let length = (max_len / TURNS_PER_MAX_LEN).clamp(1, EVENTS_PER_TURN);
-        let mut turn = self.turn.lock();
-        let turn = turn.get_or_insert_with(|| {
+        self.spreader.begin_with(|| {
             // So programs that publish one event and end also take turns.
             let published: u64 = self.iter().map(|part| part.local.known().last.seq).sum();
-            Turn { index: (published / length) as usize % count, events: published % length }
+            ((published / length) as usize % self.parts.len(), published % length)
         });
-        let is_there = |index: &usize| !self.parts[*index].is_missing.load(Relaxed);
-        if turn.events >= length || !is_there(&turn.index) {
-            let next = (1..=count).map(|step| (turn.index + step) % count).find(is_there);
-            *turn = Turn { index: next.unwrap_or(turn.index), events: 0 };
-        }
-        turn.events += events;
-        turn.index
+        length
     }
 
     /// Takes in what is stored under the name now.
@@ -196,12 +182,16 @@ impl PartSet {
 
     #[boxed]
     async fn look_after(&self, part: &OpenPart) {
-        if part.is_missing.load(Relaxed) && part.anchor.ask().await.is_ok() {
-            part.is_missing.store(false, Relaxed);
+        if let Err(error) = part.anchor.agree_with_other_parts().await {
+            tracing::debug!(stream = self.link.id.name, %error, "the parts are compared again later");
         }
         let written = std::mem::take(&mut *part.anchor.written_dead_letters.lock());
         for name in written {
-            match self.establish_dead_letter(&name).await {
+            let restoring = async {
+                self.establish_dead_letter(&name).await?;
+                self.complete_dead_letter(&name, part.anchor.part_index(), false).await
+            };
+            match restoring.await {
                 Ok(()) => {}
                 Err(error) if error.passes() => part.anchor.note_dead_letter(&name),
                 Err(error) => {

@@ -1,5 +1,6 @@
 //! A consumer of a group in all parts. The parts take turns, and share one `max_in_flight`.
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
@@ -14,10 +15,11 @@ use ponos_model::stream::settings::{Order, Settings, Start};
 use tokio::sync::Notify;
 
 use super::deletions::Deletions;
+use super::presence::create_if_absent;
 use super::{Parted, reachable, refusal, when_back};
 use crate::stream::acks::AckKind;
 use crate::stream::buffer::part_of_membership;
-use crate::stream::sink::LogSink;
+use crate::stream::sink::{LogSink, no_stream_for_sink};
 use crate::stream::{Delivery, Item, SinkOptions, Stream, Ticket};
 
 /// `prefetch` is divided among the parts, but not below this: small claims cost the server more for each event.
@@ -61,6 +63,9 @@ impl Parted {
         if wanted.order == Order::Total {
             return Err(refusal("total order", "its parts deliver independently: order by key"));
         }
+        if options.if_exists && !self.exists().await? {
+            return Err(no_stream_for_sink());
+        }
         let began = parted.shared.engine.now();
         let is_there = self.parts_for_joining(group).await?;
         let starts = match options.from {
@@ -72,6 +77,11 @@ impl Parted {
         };
         if !wanted.dead_letter.is_empty() {
             self.set.establish_dead_letter(&wanted.dead_letter).await?;
+        }
+        let is_new = self.set.iter().all(|part| part.tracker.reading().generation == 0);
+        if is_new && !is_there.contains(&false) && parted.shared.engine.has_shards() {
+            // All at once. If the program ended between the joins below, the later parts would look lost.
+            self.change_all(create_if_absent).await?;
         }
         let prefetch =
             options.prefetch.div_ceil(starts.len()).max(options.prefetch.clamp(1, MIN_PREFETCH_EVENTS));
@@ -103,11 +113,20 @@ impl Parted {
     /// Which parts answer. A new group needs all: nothing would remember its start in a missing one.
     async fn parts_for_joining(&self, group: &str) -> Result<Vec<bool>> {
         self.set.check_current()?;
-        let found = self
-            .each(|part| {
+        let find = || {
+            self.each(|part| {
                 time::within(part.shared.deadline(), "reading the group", part.shared.link.find_group(group))
             })
-            .await;
+        };
+        let mut found = find().await;
+        let controls = found.iter().flatten().map(|group| {
+            group.as_ref().map(|group| (group.control().settings.clone(), group.control().is_paused))
+        });
+        let is_unequal = controls.collect::<BTreeSet<_>>().len() > 1;
+        if let Some(own) = found.iter().position(Result::is_ok).filter(|_| is_unequal) {
+            self.set.agree(own, Some(group)).await?;
+            found = find().await;
+        }
         if found.iter().any(|group| matches!(group, Ok(None))) {
             return found.into_iter().map(|group| group.map(|_| true)).collect();
         }
@@ -123,7 +142,12 @@ async fn join_later(
     options: SinkOptions,
     settings: Settings,
 ) {
-    let joined = when_back(|| part.open_sink(&group, options.clone(), &settings)).await;
+    let join = || async {
+        part.shared.doubt();
+        part.shared.agree_with_other_parts().await?;
+        part.open_sink(&group, options.clone(), &settings).await
+    };
+    let joined = when_back(join).await;
     let Some(parted) = parted.upgrade() else { return };
     match joined {
         Ok((sink, _)) => parted.add(part.shared.part_index(), sink),

@@ -167,6 +167,7 @@ impl Task {
     async fn dead_letter(&mut self, ack: &PendingAck) -> Result<Progress> {
         let AckKind::Dead { reason, error } = &ack.fate else { return Ok(Progress::Worked) };
         self.refresh_dead_letter_policy().await?;
+        self.shared.before_dead_letter(&self.settings.dead_letter).await?;
         for handed in &ack.events {
             let event = self.buffer.with(|contents| contents.events.get(&handed.event_ref).cloned());
             let Some(event) = event else { continue };

@@ -17,6 +17,7 @@ impl Task {
         let cursor =
             self.partitions.values().map(|partition| partition.cursor).min().unwrap_or(self.seen.at.seq);
         let last_taken = EventId { generation: self.member_generation, seq: cursor };
+        let unhandled = self.count_unhandled();
         self.heartbeats = None;
         self.buffer.lease.change(|lease, _| lease.revoke());
         self.partitions.clear();
@@ -33,7 +34,7 @@ impl Task {
                 Ok(false) => {
                     if !std::mem::replace(&mut is_end_reported, true) {
                         self.buffer.begin(self.membership.consumer());
-                        self.buffer.with(|contents| contents.gaps_and_deletions.push_back(Item::Deleted));
+                        self.report_end(unhandled);
                     }
                     self.until_stream_may_exist().await;
                 }
@@ -45,7 +46,7 @@ impl Task {
             }
         }
         if self.membership.generation() != incarnation && !is_end_reported {
-            self.buffer.with(|contents| contents.gaps_and_deletions.push_back(Item::Deleted));
+            self.report_end(unhandled);
         }
         self.shared.after_write(self.membership.generation(), self.shared.deadline()).await;
         tracing::debug!(
@@ -58,14 +59,44 @@ impl Task {
         Ok(())
     }
 
-    /// Returns `false` if the stream has ended and had a time to live. A consumer must not bring such a stream back.
+    /// The events that its program has not got yet, as far as it knows.
+    fn count_unhandled(&self) -> u64 {
+        let slowest = self.partitions.values().map(|partition| partition.cursor).min();
+        let unread = slowest.map_or(0, |cursor| self.last_heard.saturating_sub(cursor));
+        let waiting: usize = self.partitions.values().map(|partition| partition.waiting.len()).sum();
+        let (_, prefetched) = self.buffer.with(|contents| contents.consumer.pace());
+        unread + (waiting + prefetched) as u64
+    }
+
+    /// The end of a time to live is usual, and is logged only if events have gone with it.
+    fn report_end(&mut self, unhandled: u64) {
+        self.last_heard = 0;
+        let has_delayed_events = self.shared.local.watch_due().borrow().is_some();
+        if (unhandled > 0 || has_delayed_events) && self.shared.tracker.has_ttl() {
+            tracing::warn!(
+                stream = self.shared.id.name,
+                group = self.group,
+                part = self.shared.part.map(|part| part.index),
+                events = unhandled,
+                has_delayed_events,
+                "the stream has ended with events that were not handled: give it a longer time to live"
+            );
+        }
+        self.buffer.with(|contents| contents.gaps_and_deletions.push_back(Item::Deleted));
+    }
+
+    /// Returns `false` if the stream has ended, and had a time to live or has to exist. A consumer must not bring such a stream back.
     async fn try_to_join(&mut self, last_taken: EventId) -> Result<bool> {
         self.known.mark_unchanged();
         let start = match self.shared.ask().await? {
-            None if self.shared.tracker.has_ttl() => return Ok(false),
+            None if self.needs_stream || self.shared.tracker.has_ttl() => return Ok(false),
             // The engine has lost nothing, so a missing group was deleted. What it has handled must not come again.
             Some(tail) if tail.last.generation == last_taken.generation => Start::Behind(last_taken),
-            _ => Start::First,
+            _ => {
+                self.shared.doubt();
+                self.shared.agree_with_other_parts().await?;
+                Start::First
+            }
         };
         loop {
             let sent = self.buffer.lease.clock();

@@ -101,12 +101,14 @@ fn scan(call: &mut Call<'_>) -> Answer {
     let count = match call.words.len() {
         3 => 10,
         5 if call.option(3, "COUNT") => call.number(4)?,
+        7 if call.option(3, "COUNT") && call.option(5, "MATCH") => call.number(4)?,
         _ => return Err(syntax()),
     };
+    let pattern = call.words.get(6).cloned();
     let count = usize::try_from(count).ok().filter(|count| *count > 0).ok_or_else(syntax)?;
     let whole = call.store.settings.small_hash;
     let life = call.store.life;
-    let (next, page) = match hash(call)? {
+    let (next, mut page): (_, Vec<_>) = match hash(call)? {
         None => (0, Vec::new()),
         // A small one is given at once, in the order that it has.
         Some(hash) if hash.len() <= whole => {
@@ -123,6 +125,9 @@ fn scan(call: &mut Call<'_>) -> Answer {
             )
         }
     };
+    page.retain(|(field, _)| {
+        pattern.as_ref().is_none_or(|pattern| crate::redis::access::matches(pattern, field))
+    });
     let fields = page.into_iter().flat_map(|(field, value)| [Reply::Bulk(field), Reply::Bulk(value)]);
     Ok(Reply::Array(vec![Reply::bulk(next.to_string()), Reply::Array(fields.collect())]))
 }

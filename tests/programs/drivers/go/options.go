@@ -96,6 +96,7 @@ var options = map[string]any{
 	"retry_after_max Duration": ponos.RetryAfterMax,
 	"reuse_id bool":            ponos.ReuseID,
 	"revision u64":             ponos.IfRevision,
+	"rising_revisions bool":    ponos.RisingRevisions,
 	"running u64":              ponos.Running,
 	"schedule_version u32":     ponos.ScheduleVersion,
 	"seen String[]":            ponos.Seen,

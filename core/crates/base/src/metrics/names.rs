@@ -54,7 +54,7 @@ metrics! {
     UNREADABLE: gauge objects_unreadable;
     /// Primaries of a Cluster that do not answer. Their objects have no series.
     UNREACHABLE: gauge shards_unreachable;
-    /// 1 for a pool or stream of which a part does not answer. It has no other series meanwhile.
+    /// 1 for a pool or stream of which a part does not answer, or has lost its data. Its other series are of the other parts.
     PART_MISSING: gauge part_missing;
     /// Tasks by state.
     TASKS: gauge tasks;

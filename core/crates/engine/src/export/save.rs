@@ -4,8 +4,10 @@ use std::collections::BTreeMap;
 use std::io::Write;
 
 use ponos_model::error::{Error, Result, quoted};
-use ponos_model::parts::Part;
+use ponos_model::parts::{Part, copy_scope};
 use ponos_model::{format, stream};
+use ponos_pool_model::pool::records::Header;
+use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{self, keys};
 use ponos_store::records::batch::STREAM_HEAD;
 
@@ -60,15 +62,38 @@ async fn begin_parts<'a>(
     }
     let mut parts = Vec::new();
     for (count, directories) in by_count {
-        let mut listings = Vec::new();
+        let (mut listings, first) = (Vec::new(), parts.len());
         for part in Part::all(count) {
             let source = engine.begin_export(part.scope(scope)).await.map_err(|error| part.explain(error))?;
             listings.push(source.objects());
             parts.push((part, source));
         }
-        directories.iter().try_for_each(|object| check_complete(object, &listings, has_shards))?;
+        for object in &directories {
+            if let Err(error) = check_complete(object, &listings, has_shards)
+                && (object.kind != ObjectKind::Pool
+                    || was_created(engine, scope, &object.name, &parts[first..]).await?)
+            {
+                return Err(error);
+            }
+        }
     }
     Ok(parts)
+}
+
+/// Whether all parts of a pool have existed: see [`pool::parts::was_created`].
+async fn was_created(
+    engine: &dyn Scopes,
+    scope: &str,
+    name: &str,
+    parts: &[(Part, Box<dyn Source + '_>)],
+) -> Result<bool> {
+    let copies = engine.begin_export(copy_scope(scope)).await?;
+    let has_copy = copies.pool_record(name, keys::HEADER).await?.is_some();
+    let mut headers = Vec::new();
+    for (_, source) in parts {
+        headers.extend(source.pool_record(name, keys::HEADER).await?.and_then(Header::decode));
+    }
+    Ok(pool::parts::was_created(has_copy, &headers))
 }
 
 /// `listings` has the objects in the scope of each part.

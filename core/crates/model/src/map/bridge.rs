@@ -12,7 +12,7 @@ use super::value::Position;
 /// How many revisions are skipped for each millisecond between two generations: more than a server can make.
 pub const SKIPPED: u64 = 1_000;
 
-/// The revision before the first change of a map that begins with a time to live. Nothing stays of its earlier incarnations, so only the
+/// The revision before the first change of a map with [rising revisions](crate::policy::Policy::has_rising_revisions). Nothing stays of its earlier incarnations, so only the
 /// time can keep their revisions from matching a condition again.
 #[must_use]
 pub const fn base_revision_with_ttl(generation: u64) -> u64 {

@@ -24,6 +24,12 @@ impl Lineage {
         Self { begins, last }
     }
 
+    /// Its oldest generation, which is about when the incarnation began, in milliseconds; 0 if there is no stream.
+    #[must_use]
+    pub fn birth(&self) -> u64 {
+        self.begins.first().map_or(0, |first| first.generation)
+    }
+
     /// The name of an event that is in this history: the generation is that in which it was published, also if `id` has a
     /// newer one.
     #[must_use]

@@ -16,7 +16,7 @@ use ponos_model::parts::index_of;
 
 use super::DIRECTORY_FORMAT;
 use super::keys::{self, Fields, Key, letter};
-use super::records::{Settings, Spec};
+use super::records::{Header, Settings, Spec};
 use super::wire::{Wire, structs};
 
 structs! {
@@ -43,6 +43,13 @@ pub enum Home<'a> {
         /// The name.
         name: &'a str,
     },
+}
+
+/// Whether all parts of a pool have existed, so that an absent one is lost. Otherwise the program that creates it has not finished.
+/// That stores the copy of the directory last, and only then uses the pool.
+#[must_use]
+pub fn was_created(has_copy: bool, headers: &[Header]) -> bool {
+    has_copy || headers.iter().any(|header| header.stamp + header.members > 0)
 }
 
 impl Directory {

@@ -16,6 +16,7 @@ if not meta then
 --#include generation.lua
   generation = new_generation()
   -- See `base_revision_with_ttl` in model/map/bridge.rs.
-  if policy.ttl > 0 and policy.ttl < <Policy.NO_LIMIT_MARKER> then revision = generation * <Map.SKIPPED> end
+  local has_ttl = policy.ttl > 0 and policy.ttl < <Policy.NO_LIMIT_MARKER>
+  if has_ttl or policy.when_behind > 0 then revision = generation * <Map.SKIPPED> end
 end
 local first = revision + 1

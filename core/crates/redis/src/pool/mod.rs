@@ -20,7 +20,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use ponos_engine::Reply;
-use ponos_engine::pool::{Lost, PoolEngine, PoolListener, Topic};
+use ponos_engine::pool::{Lost, PoolEngine, PoolListener, RecordPage, Topic};
 use ponos_model::error::{Error, ErrorKind, Result};
 use ponos_pool_model::pool::WorkerId;
 use ponos_pool_model::pool::command::{self, Command};
@@ -142,6 +142,17 @@ impl PoolEngine for RedisPool {
 
     fn table(&self, table: Table) -> Reply<'_, Vec<(Bytes, Bytes)>> {
         Box::pin(self.hash(self.keys.table(table)))
+    }
+
+    fn records_with(&self, letter: u8, cursor: u64) -> Reply<'_, RecordPage> {
+        const RECORDS_PER_PAGE: usize = 2_000;
+        let mut command = redis::cmd("HSCAN");
+        command.arg(self.keys.table(Table::Records)).arg(cursor).arg("COUNT").arg(RECORDS_PER_PAGE);
+        command.arg("MATCH").arg(&[letter, b'*'][..]);
+        Box::pin(async move {
+            let (next, fields) = codec::answer::scanned(self.link.read(command).await?)?;
+            Ok((codec::answer::pairs(&fields)?, (next != 0).then_some(next)))
+        })
     }
 
     fn range(&self, prefix: &[u8], from: &[u8], limit: usize) -> Reply<'_, Vec<Key>> {

@@ -62,7 +62,7 @@ pub(super) fn write(
     if map.head.generation == 0 {
         map = Map::create(tx, object);
         map.head.generation = catalog::new_generation(tx);
-        if policy.record.policy.ttl_ms().is_some() {
+        if policy.record.policy.has_rising_revisions() {
             map.head.revision = base_revision_with_ttl(map.head.generation);
         }
     } else if map.head.run != tx.run {

@@ -14,7 +14,8 @@ use ponos_pool_model::pool::keys::{self, Key};
 use ponos_pool_model::pool::parts::scheduler::PartScheduler;
 
 use super::{Runner, State};
-use crate::pool::shared::role::{MEMBERSHIP_BITS, SLOW_PART};
+use crate::parts::SLOW_PART;
+use crate::pool::shared::role::MEMBERSHIP_BITS;
 
 /// While all servers are slow, a part loses its capacity only if it is slower by this factor.
 const SLOW_CALL_FACTOR: u64 = 4;
@@ -223,9 +224,10 @@ impl Runner {
         };
         while let Some(limits) = self.take_unbalanced() {
             let weights = self.weigh(&limits).await;
-            match parts.balance(self.index, limits, 0, &weights).await {
-                Ok(balanced) if balanced.has_changed_own => sharing.part_scheduler.lock().favour(self.index),
-                Ok(_) => {}
+            match parts.balance_together(self.index, limits, weights).await {
+                Ok(changed) => {
+                    changed.into_iter().for_each(|index| sharing.part_scheduler.lock().favour(index));
+                }
                 Err(error) => self.report(&error),
             }
         }

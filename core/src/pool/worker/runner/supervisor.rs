@@ -46,6 +46,7 @@ impl Supervisor {
         host: Host,
     ) -> Result<Worker> {
         let members = pool.members();
+        members.iter().for_each(|part| part.shared.role.doubt());
         let sharing = pool
             .parts()
             .map(|_| Sharing::new(members.len(), options.concurrency, pool.shared.link.tasks_per_sync()));

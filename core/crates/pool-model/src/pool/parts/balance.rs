@@ -4,11 +4,13 @@
 //! at once. Parts that are blocked get shares by their weights, to within a unit, and take turns if there are fewer units than such parts.
 //! Relies on: a write is refused if the ledger has changed, and an account is read before its ledger.
 
+mod sightings;
 mod targets;
 
 use bytes::Bytes;
 use ponos_model::parts::index_of;
 
+pub use self::sightings::Sightings;
 use super::grant::{Ledger, RATE, RUNNING, TotalLimit, Units, WAITING};
 use crate::pool::command::Grant;
 use crate::pool::records::Account;
@@ -21,6 +23,9 @@ const ANY_ACCOUNT: Account = Account { waiting: NO_CEILING, running: NO_CEILING,
 /// A part keeps a scarce unit for this long, and longer on slow servers, so that the time of a transfer is a small loss.
 const MIN_TURN_MICROS: u64 = 1_000_000;
 const DELAYS_PER_TURN: u64 = 16;
+
+/// Each transfer reads and writes whole ledgers. When they have more peers than this on average, the limit is issued afresh.
+const MAX_MEAN_PEERS: usize = 12;
 
 /// The state of one limit in one part.
 #[derive(Clone, Debug, Default)]
@@ -37,12 +42,12 @@ pub struct Reading {
     pub weight: Option<u64>,
 }
 
-/// The state of one limit in all parts.
+/// The state of one limit in some parts, or in all.
 #[derive(Clone, Debug)]
 pub struct Survey {
     /// The name of the limit.
     pub name: Bytes,
-    /// `None` for a part that has not answered. It keeps its units.
+    /// `None` for a part that was not asked, or has not answered. It keeps its units.
     pub parts: Vec<Option<Reading>>,
     /// The engine's time in microseconds.
     pub now: u64,
@@ -65,8 +70,10 @@ struct Draft<'a> {
     next: u64,
     /// The time for which it may keep a scarce unit.
     turn: u64,
-    /// The same while it keeps starting tasks, which grows with its weight.
+    /// The same while it keeps starting tasks. That grows with its weight, and is short under a rate, which loses little by a transfer.
     busy_turn: u64,
+    /// The sum of the weights of the other blocked parts.
+    other_weights: u64,
 }
 
 impl Survey {
@@ -117,10 +124,21 @@ impl Survey {
     pub fn balance(&self) -> Writes {
         let Some(newest) = self.newest() else { return Vec::new() };
         let installs = self.install(&newest);
+        let total = TotalLimit::of(&newest.1);
+        let is_issued = self.ledgers().filter_map(|(.., ledger)| ledger).any(|ledger| {
+            ledger.edition() == newest && (ledger.issued != Units::default() || !ledger.peers.is_empty())
+        });
+        if let Some(total) = total.as_ref().filter(|_| is_issued && !installs.is_empty()) {
+            return self.after_loss(total, &newest.1, &installs);
+        }
         if !installs.is_empty() {
             return installs;
         }
-        let Some(total) = TotalLimit::of(&newest.1) else { return self.forget() };
+        let Some(total) = total else { return self.forget() };
+        let peers = self.ledgers().filter_map(|(.., ledger)| Some(ledger?.peers.len())).sum();
+        if self.is_complete() && are_ledgers_too_long(peers, self.parts.len()) {
+            return self.change(newest.1);
+        }
         let drafts =
             self.ledgers().map(|(index, reading, ledger)| self.draft(&total, index, reading, ledger));
         let mut drafts: Vec<_> = drafts.collect();
@@ -131,6 +149,25 @@ impl Survey {
             give(&mut drafts, &targets);
         }
         drafts.into_iter().filter_map(|draft| self.finish(&total, draft)).collect()
+    }
+
+    /// Units are issued only when all parts have the edition, so the parts of `installs` have lost theirs. Their transfers with each
+    /// other are unknown. So the limit is issued afresh; until all parts answer, these get no units.
+    fn after_loss(&self, total: &TotalLimit, limit: &Bytes, installs: &Writes) -> Writes {
+        if self.is_complete() {
+            return self.change(limit.clone());
+        }
+        let mut others = self.clone();
+        let empty = Ledger { limit: limit.clone(), ..Ledger::default() };
+        let mut writes = Writes::new();
+        for (index, _) in installs {
+            if let Some(reading) = others.parts[*index].take().filter(|reading| reading.ledger.is_empty()) {
+                let row = total.row(&empty, *index, self.parts.len());
+                writes.push((*index, Grant { ledger: empty.encode(), row, ..self.write(&reading) }));
+            }
+        }
+        writes.extend(others.balance());
+        writes
     }
 
     fn write(&self, reading: &Reading) -> Grant {
@@ -179,6 +216,7 @@ impl Survey {
         // At a high rate, more tasks start before the write. It would never succeed without a margin for them.
         let has_margin = is_in_use && total.units[RATE].is_some() && interval <= self.delay;
         let next = reading.account.next.max(self.now) + if has_margin { self.delay + interval } else { 0 };
+        let turn = MIN_TURN_MICROS.max(DELAYS_PER_TURN * self.delay);
         Draft {
             index,
             reading,
@@ -186,8 +224,11 @@ impl Survey {
             ledger: Ledger { weight: reading.weight.unwrap_or(ledger.weight), ..ledger },
             next_ceiling: next,
             next,
-            busy_turn: 0,
-            turn: MIN_TURN_MICROS.max(DELAYS_PER_TURN * self.delay),
+            busy_turn: total
+                .turn_of_rate(self.delay, DELAYS_PER_TURN)
+                .map_or(turn, |of_rate| of_rate.min(turn)),
+            turn,
+            other_weights: 0,
         }
     }
 
@@ -229,6 +270,9 @@ impl Survey {
     }
 
     fn finish(&self, total: &TotalLimit, draft: Draft<'_>) -> Option<(usize, Grant)> {
+        let has_short_turns = total.turn_of_rate(self.delay, DELAYS_PER_TURN).is_some();
+        let end = draft.next.saturating_sub(total.bounds_of(&draft.before).tolerance).max(self.now);
+        let rest = if has_short_turns && draft.reading.is_blocked { draft.rest(end) } else { 0 };
         let Draft { index, reading, before, mut ledger, next_ceiling, next, .. } = draft;
         let mut others = self.parts.iter().enumerate().filter(|(other, _)| *other != index);
         let is_other_blocked = others.any(|(_, part)| part.as_ref().is_some_and(|part| part.is_blocked));
@@ -253,6 +297,11 @@ impl Survey {
         if total.can_start(&ledger) != total.can_start(&before) {
             ledger.first_next = next;
             ledger.since = next.saturating_sub(total.bounds_of(&ledger).tolerance).max(self.now);
+            if !total.can_start(&ledger) && has_short_turns {
+                ledger.since = end + rest;
+            }
+        } else if has_short_turns && ledger.is_contended && !before.is_contended {
+            ledger.since = ledger.since.max(self.now);
         }
         write.row = total.row(&ledger, index, self.parts.len());
         write.ledger = ledger.encode();
@@ -279,6 +328,10 @@ impl Draft<'_> {
             self.ledger.given_next = self.ledger.given_next.max(self.next);
         }
     }
+}
+
+const fn are_ledgers_too_long(all_peers: usize, parts: usize) -> bool {
+    all_peers > MAX_MEAN_PEERS * parts
 }
 
 /// Lets each part take the units that were given to it.

@@ -234,6 +234,28 @@ fn a_giver_that_has_lost_its_write_is_mended() {
 }
 
 #[test]
+fn parts_that_have_lost_their_ledgers_add_no_units() {
+    for is_one_down in [false, true] {
+        let mut world = World::new(running(10), [0; PART_COUNT]);
+        for index in 0..4 {
+            world.parts.iter_mut().for_each(|part| part.reading.account.waiting = 0);
+            world.parts[index].reading.account.waiting = 1_000;
+            world.run(1);
+        }
+        for index in [1, 2] {
+            world.parts[index] = Part { task_micros: 50_000, ..Part::default() };
+        }
+        world.parts[4].is_down = is_one_down;
+        world.parts.iter_mut().take(4).for_each(|part| part.reading.account.waiting = 1_000);
+        world.run(1);
+        assert!(world.parts[1].bounds.is_some() && (8..=10).contains(&world.running()));
+        world.parts[4].is_down = false;
+        assert!(!world.run(3)[..4].contains(&0));
+        assert_eq!(world.running(), 10);
+    }
+}
+
+#[test]
 fn one_part_can_fill_a_whole_queue() {
     let mut world = World::new(Limit { waiting: Some(100), ..Limit::default() }, [0, 7, 0, 0, 0]);
     world.parts[0].reading.arriving = 94;

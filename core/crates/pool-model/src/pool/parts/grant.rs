@@ -27,7 +27,7 @@ const MAX_UNITS: u64 = u32::MAX as u64;
 /// The tag of the extension field with the [`Pace`], behind a limit.
 const PACE_FIELD_TAG: u8 = 1;
 
-/// The first polling period of a blocked part. Each poll reads all parts, so the period grows with their number.
+/// The first polling period of a blocked part. It grows with the number of parts, so that all together poll no more often.
 const MIN_ASK_PERIOD_MS: u64 = 100;
 const ASK_PERIOD_PER_PART_MS: u64 = 12;
 /// A slow rate makes it ask less often, but a running task may end at any time.
@@ -45,7 +45,7 @@ structs! {
         pub issued: Units,
         /// The number of tasks that it may run. It is below its units while it waits to give some away.
         pub permits: u64,
-        /// Since when it can start tasks, or since when it cannot, in microseconds.
+        /// Since when it can start tasks, or from when on it waits for a turn, in microseconds.
         pub since: u64,
         /// The time in its account when it became able to start tasks. A later one there shows a start.
         pub first_next: u64,
@@ -134,6 +134,11 @@ impl Ledger {
         &mut self.peers[position]
     }
 
+    /// Its transfers with a part.
+    pub(super) fn peer_with(&self, part: usize) -> Peer {
+        self.peers.iter().find(|peer| peer.part as usize == part).cloned().unwrap_or_default()
+    }
+
     /// Two programs may choose the same number for different limits.
     pub(super) fn edition(&self) -> (u64, Bytes) {
         (self.version, self.limit.clone())
@@ -166,6 +171,15 @@ impl TotalLimit {
     /// The time in which an empty burst fills, in microseconds. It is the same for any number of units.
     pub(super) const fn refill_time(&self) -> u64 {
         self.bounds.interval + self.bounds.tolerance
+    }
+
+    /// The turn of a part, if the rate has the scarcest units. It is a whole number of starts, and `factor` times the time that a
+    /// transfer loses. One that fits between two starts loses nothing.
+    pub(super) fn turn_of_rate(&self, delay: u64, factor: u64) -> Option<u64> {
+        let [running, _, rate] = self.units;
+        rate.filter(|rate| running.is_none_or(|running| *rate <= running))?;
+        let interval = self.bounds.interval;
+        Some((factor * delay.saturating_sub(interval / 2)).max(1).next_multiple_of(interval))
     }
 
     /// The grant of a part.

@@ -13,6 +13,13 @@ const FILLS_PER_TURN: usize = 4;
 /// On slow servers, a turn has time for this many calls.
 const CALLS_PER_TURN: u64 = 16;
 
+/// A worker whose starts are further apart than this, and than one and a half calls, has turns of one start. That costs it a second call for each
+/// task, and an urgent task then waits for about one task of each other part.
+const SLOW_START_MS: u64 = 5;
+
+/// The starts are counted over this time.
+const COUNT_MS: u64 = 400;
+
 /// The smallest claim from a backlog while another part has a reservation.
 const MIN_CONCURRENT_CLAIM: usize = 6;
 
@@ -54,6 +61,15 @@ struct Turn {
     starts_left: usize,
 }
 
+/// The starts and calls since a time.
+#[derive(Clone, Copy, Debug, Default)]
+struct Count {
+    since: u64,
+    starts: u64,
+    calls: u64,
+    call_ms: u64,
+}
+
 /// See the [module](self). `capacity` is always the worker's whole free capacity, and `now` is in milliseconds.
 #[derive(Debug)]
 pub struct PartScheduler {
@@ -62,6 +78,9 @@ pub struct PartScheduler {
     /// The service of the part whose turn has begun last.
     clock: u128,
     starts_per_turn: usize,
+    /// See [`SLOW_START_MS`].
+    is_slow: bool,
+    count: Count,
     tasks_per_sync: usize,
     usual_call_ms: u64,
 }
@@ -98,6 +117,8 @@ impl PartScheduler {
             turn: None,
             clock: 0,
             starts_per_turn,
+            is_slow: false,
+            count: Count::default(),
             tasks_per_sync,
             usual_call_ms: 0,
         }
@@ -127,6 +148,7 @@ impl PartScheduler {
 
     /// Reserves capacity for a sync of a part, and returns how much.
     pub fn reserve(&mut self, index: usize, capacity: usize, now: u64) -> usize {
+        self.size_turns(now);
         let free = self.capacity_for(index, capacity);
         let part = &mut self.parts[index];
         if part.supply == Supply::Empty {
@@ -162,6 +184,7 @@ impl PartScheduler {
     pub fn settle(&mut self, index: usize, asked: usize, starts: usize, is_listed_idle: bool) {
         // Starts from capacity that nobody else wanted are not held against it.
         let service_cap = self.clock + self.parts[index].cost(2 * self.turn_starts(index));
+        self.count.starts += starts as u64;
         let part = &mut self.parts[index];
         part.service = (part.service.max(self.clock) + part.cost(starts)).min(service_cap.max(part.service));
         // The started tasks have left the free capacity, and must not count twice.
@@ -195,6 +218,8 @@ impl PartScheduler {
 
     /// Notes the time that a call to any part has taken.
     pub const fn note_call(&mut self, milliseconds: u64) {
+        self.count.calls += 1;
+        self.count.call_ms += milliseconds;
         self.usual_call_ms =
             (self.usual_call_ms * (CALL_TIME_SMOOTHING - 1) + milliseconds) / CALL_TIME_SMOOTHING;
     }
@@ -229,6 +254,18 @@ impl PartScheduler {
     /// Lets a part be next. It has got a scarce permit of a limit, which it would otherwise lose again before its turn.
     pub fn favour(&mut self, index: usize) {
         self.parts[index].service = self.clock;
+    }
+
+    fn size_turns(&mut self, now: u64) {
+        let Count { since, starts, calls, call_ms } = self.count;
+        if now < since + COUNT_MS {
+            return;
+        }
+        // A worker that has been idle does not know how fast its next tasks are.
+        let has_backlog = self.parts.iter().any(|part| part.supply == Supply::Backlog);
+        let slow_start_ms = SLOW_START_MS.max(3 * call_ms / (2 * calls.max(1)));
+        self.is_slow = has_backlog && starts * slow_start_ms < now - since;
+        self.count = Count { since: now, ..Count::default() };
     }
 
     fn reserved(&self) -> usize {
@@ -270,6 +307,9 @@ impl PartScheduler {
     /// A light part has short turns, or its tenants would wait long between two of them.
     fn turn_starts(&self, index: usize) -> usize {
         let weight = self.parts[index].weight;
+        if self.is_slow && self.parts.iter().filter(|part| part.wants_capacity()).count() > 1 {
+            return 1;
+        }
         let heaviest = self
             .parts
             .iter()

@@ -18,6 +18,8 @@ enum Rank {
     InTurn,
     WaitingSince(u64),
     HoldingFor(u64),
+    /// Its last turn of a rate was longer than its share.
+    RestingUntil(u64),
     Yielding,
 }
 
@@ -26,10 +28,12 @@ const MAX_TURN_FACTOR: u64 = 8;
 
 pub(super) fn stretch_turns(drafts: &mut [Draft<'_>]) {
     let blocked = drafts.iter().filter(|draft| draft.reading.is_blocked);
-    let lightest = blocked.map(Draft::weight).min().unwrap_or(1);
+    let lightest = blocked.clone().map(Draft::weight).min().unwrap_or(1);
+    let all: u64 = blocked.map(Draft::weight).sum();
     for draft in drafts {
-        draft.busy_turn = (draft.turn.saturating_mul(draft.weight()) / lightest)
-            .clamp(draft.turn, MAX_TURN_FACTOR * draft.turn);
+        draft.other_weights = all - if draft.reading.is_blocked { draft.weight() } else { 0 };
+        draft.busy_turn = (draft.busy_turn.saturating_mul(draft.weight()) / lightest)
+            .clamp(draft.busy_turn, MAX_TURN_FACTOR * draft.busy_turn);
     }
 }
 
@@ -157,6 +161,13 @@ impl Draft<'_> {
         self.ledger.weight.max(1)
     }
 
+    /// How long it waits after a turn of a rate that ends at `end`. Such turns are short, and end only when some part asks, so the
+    /// time between them has to keep the shares.
+    pub(super) fn rest(&self, end: u64) -> u64 {
+        let held = if self.before.is_contended { end.saturating_sub(self.before.since) } else { 0 };
+        (held.saturating_mul(self.other_weights) / self.weight()).min(MAX_TURN_FACTOR * self.turn)
+    }
+
     const fn is_yielding(&self) -> bool {
         self.used(RUNNING) > self.before.permits
     }
@@ -178,7 +189,7 @@ impl Draft<'_> {
         if total.units[RUNNING].is_some() && self.is_yielding() {
             Rank::Yielding
         } else if !can_start && self.reading.is_blocked {
-            Rank::WaitingSince(since)
+            if since > now { Rank::RestingUntil(since) } else { Rank::WaitingSince(since) }
         } else if (can_start && now < since + self.busy_turn) || self.has_unused_turn(total, now) {
             Rank::InTurn
         } else {

@@ -1,0 +1,98 @@
+//! How the parts of one object come to agree on what was set for the whole.
+//!
+//! No client is in charge. One that has seen a part fail, or finds it new, compares all parts before that part takes work. A new part
+//! gets what the others have. Among the others, the [majority](ponos_model::parts::majority) decides.
+
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::time::Duration;
+
+use futures_util::future::try_join_all;
+use ponos_base::time::{self, Instant};
+use ponos_model::error::Result;
+
+use super::SHARD_PATIENCE;
+
+/// A difference may be a change that is on its way to all parts. It counts when it has lasted for [`SHARD_PATIENCE`], and is read
+/// again this often meanwhile.
+const LOOK_PAUSE: Duration = Duration::from_millis(100);
+
+/// Differences that keep coming are the work of another program.
+const MAX_LOOKS: usize = 40;
+
+/// The parts that may differ from the others, as far as this client knows.
+pub(crate) struct Doubts {
+    /// Empty if parts cannot fail alone.
+    parts: Vec<AtomicBool>,
+    /// One comparison serves all parts.
+    pub(crate) comparing: tokio::sync::Mutex<()>,
+}
+
+/// A change that makes a part agree with the others.
+pub(crate) struct Correction<C> {
+    pub(crate) index: usize,
+    pub(crate) change: C,
+    /// Whether the part is new, and lacks something. Then it need not wait.
+    pub(crate) is_certain: bool,
+}
+
+impl Doubts {
+    pub(crate) fn new(parts: usize, has_shards: bool) -> Self {
+        let count = if has_shards { parts } else { 0 };
+        Self { parts: (0..count).map(|_| AtomicBool::new(false)).collect(), comparing: Default::default() }
+    }
+
+    pub(crate) fn set(&self, index: usize, is_doubtful: bool) {
+        self.parts.get(index).inspect(|part| part.store(is_doubtful, Relaxed));
+    }
+
+    pub(crate) fn has(&self, index: usize) -> bool {
+        self.parts.get(index).is_some_and(|part| part.load(Relaxed))
+    }
+}
+
+/// Applies the corrections that `look` finds, until it finds none. Returns what else it has found last.
+pub(crate) async fn correct<C: PartialEq + Clone, T, L, A>(
+    look: impl Fn() -> L,
+    apply: impl Fn(usize, C) -> A,
+) -> Result<T>
+where
+    L: Future<Output = Result<(Vec<Correction<C>>, T)>>,
+    A: Future<Output = Result<()>>,
+{
+    let mut waiting: Vec<(usize, C, Instant)> = Vec::new();
+    let mut looks = 0;
+    loop {
+        let (corrections, found) = look().await?;
+        looks += 1;
+        if corrections.is_empty() || looks == MAX_LOOKS {
+            return Ok(found);
+        }
+        let before = std::mem::take(&mut waiting);
+        let mut writes = Vec::new();
+        for Correction { index, change, is_certain } in corrections {
+            let earlier = before.iter().find(|(other, known, _)| *other == index && *known == change);
+            let since = earlier.map_or_else(time::awake, |(.., since)| *since);
+            if is_certain || time::awake() >= since + SHARD_PATIENCE {
+                writes.push(apply(index, change));
+            } else {
+                waiting.push((index, change, since));
+            }
+        }
+        if try_join_all(writes).await?.is_empty() {
+            time::sleep_awake(time::awake() + LOOK_PAUSE).await;
+        }
+    }
+}
+
+/// The differences that `look` finds twice.
+pub(crate) async fn lasting<L: Future<Output = Result<Vec<String>>>>(
+    look: impl Fn() -> L,
+) -> Result<Vec<String>> {
+    let mut differences = look().await?;
+    if !differences.is_empty() {
+        time::sleep_awake(time::awake() + SHARD_PATIENCE).await;
+        let later = look().await?;
+        differences.retain(|difference| later.contains(difference));
+    }
+    Ok(differences)
+}

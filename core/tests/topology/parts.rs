@@ -1,0 +1,91 @@
+//! Pools and streams with parts: their creation, and shards that come back empty.
+#![allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
+
+use ponos::pool::PoolOptions;
+use ponos::stream::{PublishOptions, SinkOptions};
+use ponos::{ErrorKind, Ponos, Result, StreamOptions};
+use ponos_test_support::{Cluster, RedisServer, STEADY, patient};
+use tokio::time::{Instant, sleep_until};
+
+use super::random_controls::{FAULT_AFTER, PHASE, run};
+
+/// Whether an export of the scope succeeds, and the metrics name no missing part.
+async fn is_whole(client: &Ponos) -> Result<bool> {
+    let mut options = ponos::MetricsOptions::default();
+    options.server = true;
+    let is_named = client.metrics(options).await?.contains("ponos_part_missing{");
+    let exported = client.scope("shop").export(&mut Vec::new()).await;
+    assert_eq!(exported.is_err(), is_named, "{exported:?}");
+    Ok(!is_named)
+}
+
+fn delete(server: &RedisServer, pattern: &str) {
+    let script = "for _, key in ipairs(redis.call('KEYS', ARGV[1])) do redis.call('DEL', key) end";
+    let _ = server.command(&["EVAL", script, "0", pattern]);
+}
+
+#[tokio::test]
+async fn a_user_without_rights_on_the_parts_creates_nothing() -> Result<()> {
+    let server = RedisServer::start();
+    server.run("ACL SETUSER app on >pw ~ponos:{shop}* ~ponos:alarms* ~ponos:clock* &ponos:* +@all");
+    let client = Ponos::open(&patient(&format!("redis://app:pw@{}", server.address()))).await?;
+    let shop = client.scope("shop");
+    let refusals = [
+        shop.pool_with("jobs", PoolOptions::default().parts(3)).await.unwrap_err(),
+        shop.stream_with("orders", StreamOptions::default().parts(3)).await.unwrap_err(),
+    ];
+    for error in refusals {
+        assert!(error.kind() == ErrorKind::Invalid && error.message().contains("lacks the right"), "{error}");
+    }
+    assert_eq!(shop.pool("jobs").await?.info().await?.parts, 1);
+    assert_eq!(shop.stream("orders").await?.parts(), 1);
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_pool_whose_creator_was_killed_has_lost_nothing() -> Result<()> {
+    let server = RedisServer::start();
+    let client = Ponos::open(&patient(&server.url())).await?;
+    client.scope("shop").pool_with("jobs", PoolOptions::default().parts(3)).await?.close().await;
+    delete(&server, "ponos:{shop#1of3*");
+    assert!(!is_whole(&client).await?);
+    delete(&server, "ponos:{shop#copy*");
+    assert!(is_whole(&client).await?);
+    Ok(())
+}
+
+#[tokio::test]
+async fn the_first_dead_letter_of_each_life_creates_all_parts_of_its_stream() -> Result<()> {
+    let server = RedisServer::start();
+    let client = Ponos::open(&patient(&server.url())).await?;
+    let orders = client.scope("shop").stream_with("orders", StreamOptions::default().parts(3)).await?;
+    let sink = orders.sink_with("billing", SinkOptions::default().dead_letter("dead")).await?;
+    for _ in 0..2 {
+        orders.publish_with("paid", "", PublishOptions::default().key("ann")).await?;
+        sink.next().await.unwrap()?.event().unwrap().term("no such account").await?;
+        assert!(is_whole(&client).await?);
+        delete(&server, "ponos:{shop#?of3*}:s:dead:*");
+    }
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make ci-long: it takes two minutes"]
+async fn after_each_loss_of_a_shard_parts_behave_as_one() -> Result<()> {
+    const PHASES: usize = 3;
+    let mut cluster = Cluster::start(0, STEADY);
+    let (url, began) = (cluster.url(), Instant::now());
+    let restarts = async {
+        for phase in 0..PHASES {
+            sleep_until(began + PHASE * phase as u32 + FAULT_AFTER).await;
+            tokio::task::block_in_place(|| cluster.nodes[phase].restart());
+        }
+    };
+    let (many, one, ()) = tokio::join!(
+        Box::pin(run(1, PHASES, 6, async || Ponos::open(&url).await)),
+        Box::pin(run(1, PHASES, 1, async || Ponos::open("memory://parts-as-one").await)),
+        restarts
+    );
+    assert_eq!(many?, one?);
+    Ok(())
+}
