@@ -6,7 +6,7 @@ use crate::tree::{self, Source};
 
 /// The modules of the core, lowest row first. A module uses its own row and those below it.
 const LAYERS: &[&[&str]] = &[
-    &["expiry", "warnings"],
+    &["expiry", "parts", "warnings"],
     &["handle"],
     &["map", "stream"],
     &["step"],
