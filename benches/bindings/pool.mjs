@@ -9,7 +9,7 @@ const say = (bench, params, start) =>
   console.log(JSON.stringify({ bench, params, ops_per_s: (BACKLOG * 1_000) / (performance.now() - start) }));
 
 const client = await open(process.argv[2]);
-const pool = await client.pool("node");
+const pool = await client.pool("node", { slots: 128 });
 const caller = async () => {
   for (let left = BACKLOG / CALLERS; left > 0; left -= 1) await pool.enqueue("work", PAYLOAD);
 };
@@ -26,7 +26,7 @@ const work = async () => {
   if (done === BACKLOG) finish();
 };
 start = performance.now();
-const worker = await pool.work({ work }, { concurrency: CALLERS, keepDone: 1 });
+const worker = await pool.work({ work }, { concurrency: CALLERS, keepDone: 10 });
 await all;
 say("process", { concurrency: CALLERS }, start);
 await worker.close();

@@ -6,8 +6,10 @@ import json
 import subprocess
 import sys
 import time
+from typing import Any
 
 import ponos
+import ponos.sync
 
 PAYLOAD = b"t" * 100
 CALLERS = 64
@@ -21,7 +23,7 @@ def say(bench: str, params: dict[str, object], seconds: float, tasks: int = BACK
 
 async def main(url: str) -> None:
     async with ponos.open(url) as client:
-        pool = await client.pool("python")
+        pool = await client.pool("python", slots=128)
 
         async def caller() -> None:
             for _ in range(BACKLOG // CALLERS):
@@ -39,14 +41,21 @@ async def main(url: str) -> None:
                 all_done.set()
 
         start = time.perf_counter()
-        async with pool.work({"work": work}, concurrency=CALLERS, keep_done=1):
+        async with pool.work({"work": work}, concurrency=CALLERS, keep_done=10):
             await all_done.wait()
             say("process", {"concurrency": CALLERS}, time.perf_counter() - start)
 
 
+def app_with_few_slots(url: str, name: str) -> ponos.App[Any]:
+    """With `keep_done=10`, its pool keeps 1,280 finished tasks."""
+    with ponos.sync.open(url) as client:
+        client.pool(name, codec=ponos.json, slots=128)
+    return ponos.App(url, name)
+
+
 async def typed_function(url: str) -> None:
     """Runs a `def` function of an App, in threads, as Dramatiq and Celery run theirs."""
-    app = ponos.App(url, "functions")
+    app = await asyncio.to_thread(app_with_few_slots, url, "functions")
     loop = asyncio.get_running_loop()
     starts = itertools.count(1)
     all_done = asyncio.Event()
@@ -59,7 +68,7 @@ async def typed_function(url: str) -> None:
     for _ in range(BACKLOG // CALLERS):
         await asyncio.gather(*(work.enqueue(PAYLOAD.decode()) for _ in range(CALLERS)))
     start = time.perf_counter()
-    async with app.work(keep_done=1):
+    async with app.work(keep_done=10):
         await all_done.wait()
         say("process_def", {}, time.perf_counter() - start)
     await app.close()
@@ -67,15 +76,15 @@ async def typed_function(url: str) -> None:
 
 def live_function(url: str, role: str) -> None:
     """Runs such a function while a producer in another process adds one task after the other."""
-    app = ponos.App(url, "live")
+    app = app_with_few_slots(url, "live")
     starts: list[float] = []
 
-    @app.task(name="work")
+    @app.task("work")
     def work(_text: str) -> None:
         starts.append(time.perf_counter())
 
     async def run_all() -> None:
-        async with app.work(keep_done=1):
+        async with app.work(keep_done=10):
             with subprocess.Popen([sys.executable, __file__, url, "produce"]):
                 while len(starts) < LIVE_TASKS:
                     await asyncio.sleep(0.05)

@@ -66,7 +66,7 @@ async function process64() {
     if (done === BACKLOG) finish();
   };
   const start = performance.now();
-  const worker = new Worker("process", handler, { connection, concurrency: CALLERS, removeOnComplete: { count: 1_024 } });
+  const worker = new Worker("process", handler, { connection, concurrency: CALLERS, removeOnComplete: { count: 1_280 } });
   await all;
   const rate = BACKLOG / ((performance.now() - start) / 1_000);
   await worker.close();

@@ -1,7 +1,7 @@
 // A queue of BullMQ, with its default settings but for its retention.
 import { Queue, QueueEvents, Worker } from "bullmq";
 
-const RETENTION = { removeOnComplete: { count: 1_024 } };
+const RETENTION = { removeOnComplete: { count: 1_280 } };
 
 export async function connect(port, name) {
   const connection = { host: "127.0.0.1", port: Number(port), maxRetriesPerRequest: null };

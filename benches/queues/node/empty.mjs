@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 const AT_ONCE = 64;
 /** After this many tasks, each system deletes one for each that ends. */
-const WARM_UP = 1_100;
+const WARM_UP = 1_400;
 
 /** A value that has so many bytes as JSON. */
 const payload = (bytes) => ({ text: "t".repeat(bytes - '{"text":""}'.length) });

@@ -12,7 +12,7 @@ use serde_json::json;
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
 
-use super::pool::with_short_retention;
+use super::pool::{with_few_slots, with_short_retention};
 use crate::sample::Sample;
 
 const WORKERS: usize = 10;
@@ -51,7 +51,7 @@ impl Application {
     async fn measure(self) -> Result<[Sample; 2]> {
         let server = RedisServer::start();
         let client = Ponos::open(&server.url()).await?;
-        let pool = client.pool("application").await?;
+        let pool = client.pool_with("application", with_few_slots()).await?;
         self.limit(&pool).await?;
         let _ = server.command(&[
             "CONFIG",

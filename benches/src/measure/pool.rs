@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use ponos::pool::{Handlers, Job, Pool, Resident, WorkOptions};
+use ponos::pool::{Handlers, Job, Pool, PoolOptions, Resident, WorkOptions};
 use ponos::{Ponos, Result};
 use ponos_test_support::{Cost, RedisServer, Spent};
 use serde_json::json;
@@ -39,7 +39,7 @@ pub async fn all(server: &RedisServer) -> Result<Vec<Sample>> {
     let client = Ponos::open(&server.url()).await?;
     let mut samples = vec![enqueue(&client.pool("enqueue").await?, 1).await?];
     samples.push(enqueue(&client.pool("enqueue").await?, CONCURRENCY).await?);
-    samples.extend(process(server, &client.pool("process").await?).await?);
+    samples.extend(process(server, &client.pool_with("process", with_few_slots()).await?).await?);
     samples.push(pick_up(&client.pool("pick-up").await?).await?);
     samples.extend(dispatch(&client.pool("dispatch").await?).await?);
     client.close().await;
@@ -120,9 +120,13 @@ async fn add_backlog(pool: &Pool) -> Result<()> {
     Ok(())
 }
 
-/// A pool that has run for a while deletes a task for each that ends. With these options it does so from the 1,024th on.
+pub(super) fn with_few_slots() -> PoolOptions {
+    PoolOptions::default().slots(128)
+}
+
+/// A pool that has run for a while deletes a task for each that ends. With these options and few slots, it does so from the 1,280th on.
 pub(super) fn with_short_retention() -> WorkOptions {
-    let mut options = WorkOptions::default().keep_done(1, Duration::from_secs(1));
+    let mut options = WorkOptions::default().keep_done(10, Duration::from_secs(1));
     options.keep_ids_for = Duration::ZERO;
     options
 }
@@ -152,7 +156,7 @@ async fn run_backlog(pool: &Pool) -> Result<f64> {
 /// Those of the calls.
 pub async fn embedded() -> Result<Sample> {
     let client = Ponos::open("memory://").await?;
-    let pool = client.pool("embedded").await?;
+    let pool = client.pool_with("embedded", with_few_slots()).await?;
     add_backlog(&pool).await?;
     let ops_per_s = Some(run_backlog(&pool).await?);
     client.close().await;
