@@ -749,6 +749,9 @@ local function allowances(queues)
     local kind_key, tenant_key = queues[at].kind_key, queues[at].tenant_key
     allowed[kind_key], allowed[tenant_key] = allowed_starts(plain_accounts[kind_key]), allowed_starts(plain_accounts[tenant_key])
     if allowed[kind_key] <= 0 or allowed[tenant_key] <= 0 then return end
+
+    local may_have_held_queue = plain_accounts[tenant_key].bounds and queues[1].class ~= queues[#queues].class
+    if may_have_held_queue and stored_range('h' .. pack('>I2c0', #tenant_key, tenant_key), '1')[1] then return end
   end
   return allowed
 end

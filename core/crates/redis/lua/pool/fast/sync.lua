@@ -51,6 +51,9 @@ local function allowances(queues)
     local kind_key, tenant_key = queues[at].kind_key, queues[at].tenant_key
     allowed[kind_key], allowed[tenant_key] = allowed_starts(plain_accounts[kind_key]), allowed_starts(plain_accounts[tenant_key])
     if allowed[kind_key] <= 0 or allowed[tenant_key] <= 0 then return end
+    -- A queue that still waits for the timer of its tenant's limit has no turn, but competes with the tenant's other queues.
+    local may_have_held_queue = plain_accounts[tenant_key].bounds and queues[1].class ~= queues[#queues].class
+    if may_have_held_queue and stored_range('<Key.HOLDS>' .. pack('<Layout.NAME>', #tenant_key, tenant_key), '1')[1] then return end
   end
   return allowed
 end
