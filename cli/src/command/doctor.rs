@@ -28,19 +28,6 @@ pub(crate) struct Doctor {
     ring: Option<String>,
 }
 
-/// A problem of several kinds, once for each of them. Scripts look for the entry of their kind.
-fn by_kind(view: &Value) -> Vec<Value> {
-    let Some(kinds) = view["kinds"].as_array().filter(|kinds| !kinds.is_empty()) else {
-        return vec![view.clone()];
-    };
-    let of_kind = |kind: &Value| {
-        let mut entry = view.clone();
-        entry["kind"] = kind.clone();
-        entry
-    };
-    kinds.iter().map(of_kind).collect()
-}
-
 impl Doctor {
     #[boxed]
     pub(super) async fn run(self, context: &Context) -> Outcome {
@@ -61,7 +48,7 @@ impl Doctor {
         doctor::sort(&mut problems);
         let views: Vec<Value> = problems.iter().map(Problem::view).collect();
         if context.json {
-            terminal::print(&escape::json(&views.iter().flat_map(by_kind).collect()))?;
+            terminal::print(&escape::json(&problems.iter().flat_map(Problem::entries).collect()))?;
         } else if views.is_empty() {
             terminal::print("nothing needs attention")?;
         } else {

@@ -83,7 +83,7 @@ async fn failing_attempts(pool: &Pool, info: &PoolInfo) -> Result<Vec<Problem>> 
         Some(
             Problem::new(worst, "failing", reason, remedy)
                 .about(json!({ "state": "retrying" }))
-                .about_kinds(&kinds),
+                .about_each_kind(&kinds),
         )
     };
     Ok(by_cause.into_values().filter_map(problem).collect())

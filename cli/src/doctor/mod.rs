@@ -64,6 +64,8 @@ pub(crate) struct Problem {
     age: Option<Duration>,
     /// The names of what it is about: `type`, `scope`, `name`, and some of `queue`, `kind`, `kinds`, `tenant`, `task`, `state`, `schedule` and `group`.
     names: Value,
+    /// The kinds for each of which `doctor --json` has an entry, because scripts look for that of their kind.
+    entry_kinds: Vec<String>,
 }
 
 impl Problem {
@@ -81,6 +83,7 @@ impl Problem {
             commands: Vec::new(),
             age: None,
             names: json!({}),
+            entry_kinds: Vec::new(),
         }
     }
 
@@ -99,6 +102,10 @@ impl Problem {
         } else {
             json!({ "kinds": kinds })
         })
+    }
+
+    fn about_each_kind(self, kinds: &BTreeSet<&str>) -> Self {
+        Self { entry_kinds: kinds.iter().map(|kind| (*kind).to_owned()).collect(), ..self.about_kinds(kinds) }
     }
 
     fn lasting(self, age: Duration) -> Self {
@@ -123,6 +130,14 @@ impl Problem {
             "age_ms": self.age.map(millis),
         });
         merged(self.names.clone(), own)
+    }
+
+    /// Its entries in the output of `doctor --json`.
+    pub(crate) fn entries(&self) -> Vec<Value> {
+        if self.entry_kinds.is_empty() {
+            return vec![self.view()];
+        }
+        self.entry_kinds.iter().map(|kind| merged(self.view(), json!({ "kind": kind }))).collect()
     }
 }
 

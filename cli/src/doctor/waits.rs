@@ -127,7 +127,7 @@ impl<'a> Waits<'a> {
             problem.reason
         );
         let names = json!({ "tenant": oldest.tenant, "task": oldest.oldest_task });
-        Some(problem.lasting(oldest.oldest).about(names).about_kinds(&kinds))
+        Some(problem.lasting(oldest.oldest).about(names).about_each_kind(&kinds))
     }
 
     fn cured_by_worker(&self, mut problem: Problem, kinds: &BTreeSet<&str>) -> Problem {
@@ -154,7 +154,7 @@ impl<'a> Waits<'a> {
             let reason =
                 format!("no worker handles version {version} for {tasks}{} that will wake", of_kinds(&kinds));
             let remedy = format!("start a worker of the group {group:?} for it");
-            Problem::new(Severity::Warning, "no_worker", reason, remedy).about_kinds(&kinds)
+            Problem::new(Severity::Warning, "no_worker", reason, remedy).about_each_kind(&kinds)
         });
         problems.collect()
     }
@@ -176,13 +176,16 @@ impl<'a> Waits<'a> {
         });
         queues
             .iter()
-            .map(|(queue, waiting)| self.pause("queue", Some(queue), *waiting))
+            .map(|(queue, waiting)| {
+                let problem = self.pause("queue", Some(queue), waiting.values().sum());
+                problem.about_each_kind(&waiting.keys().copied().collect())
+            })
             .chain(others)
             .collect()
     }
 
-    /// The queues that have several paused kinds and no other one with tasks, and how many tasks wait in each.
-    fn paused_queues<'b>(&self, paused: &[&'b LimitInfo]) -> BTreeMap<&'b str, u64> {
+    /// The queues that have several paused kinds and no other one with tasks, and how many tasks of each kind wait.
+    fn paused_queues<'b>(&self, paused: &[&'b LimitInfo]) -> BTreeMap<&'b str, BTreeMap<&'b str, u64>> {
         let Some(queues) = self.queues else { return BTreeMap::new() };
         let mut by_queue = BTreeMap::<&str, BTreeMap<&str, u64>>::new();
         for limit in paused {
@@ -194,7 +197,7 @@ impl<'a> Waits<'a> {
             let mut with_tasks = self.info.kinds.iter().filter(|it| queues.queue_of(&it.kind) == *queue);
             kinds.len() > 1 && with_tasks.all(|it| kinds.contains_key(&*it.kind))
         });
-        by_queue.into_iter().map(|(queue, kinds)| (queue, kinds.values().sum())).collect()
+        by_queue
     }
 
     fn pause(&self, of: &str, name: Option<&str>, waiting: u64) -> Problem {

@@ -39,7 +39,7 @@ fn entries(site: &Site, options: &str) -> Vec<Value> {
 fn problems(site: &Site, options: &str) -> Value {
     entries(site, options)
         .into_iter()
-        .filter(|it| it["kinds"][0].is_null() || it["kinds"][0] == it["kind"])
+        .filter(|it| it["kind"].is_null() || it["kinds"][0].is_null() || it["kinds"][0] == it["kind"])
         .collect()
 }
 
@@ -94,6 +94,7 @@ async fn a_paused_queue_stops_kinds_that_have_had_no_task_and_the_doctors_comman
 
     let problems = problems(&site, "");
     assert_eq!(column(&problems, "where"), ["django images"]);
+    assert_eq!(entries(&site, "").len(), IMAGES.len());
     site.ok(problems[0]["commands"][0].as_str().unwrap().strip_prefix("ponos ").unwrap());
     reaches(&image, TaskState::Done).await;
 }
