@@ -117,7 +117,7 @@ impl PolicyTracker {
     }
 
     /// Stores the named settings, and has the engine remove what has expired.
-    pub(super) async fn maintain(&self, named: Policy) -> Result<()> {
+    pub(crate) async fn maintain(&self, named: Policy) -> Result<()> {
         if let Some(due) = self.engine.maintain(self.object.clone(), named).await? {
             self.set_alarm(due);
         }

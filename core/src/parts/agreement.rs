@@ -1,4 +1,4 @@
-//! How the parts of one object come to agree on what was set for the whole.
+//! Read repair of the settings that all parts of an object share.
 //!
 //! No client is in charge. One that has seen a part fail, or finds it new, compares all parts before that part takes work. A new part
 //! gets what the others have. Among the others, the [majority](ponos_model::parts::majority) decides.
@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use futures_util::future::try_join_all;
 use ponos_base::time::{self, Instant};
-use ponos_model::error::Result;
+use ponos_model::error::{Error, Result};
 
-use super::SHARD_PATIENCE;
+use super::{SHARD_PATIENCE, ask_all};
 
 /// A difference may be a change that is on its way to all parts. It counts when it has lasted for [`SHARD_PATIENCE`], and is read
 /// again this often meanwhile.
@@ -50,22 +50,37 @@ impl Doubts {
     }
 }
 
-/// Applies the corrections that `look` finds, until it finds none. Returns what else it has found last.
+/// Reads all parts; `None` for one that is missing. It fails if that is the part `own`.
+pub(crate) async fn read_for_comparison<T, F: Future<Output = Result<T>>>(
+    own: usize,
+    reads: Vec<F>,
+    explain: impl Fn(usize, Error) -> Error,
+) -> Result<Vec<Option<T>>> {
+    let answers = ask_all(SHARD_PATIENCE, reads).await;
+    let tolerate = |(index, answer): (usize, Result<T>)| match answer {
+        Ok(found) => Ok(Some(found)),
+        Err(error) if index != own && error.is_outage() => Ok(None),
+        Err(error) => Err(explain(index, error)),
+    };
+    answers.into_iter().enumerate().map(tolerate).collect()
+}
+
+/// Applies the corrections of the comparison `found`, and makes a new one with `look`, until none is needed. Returns the last comparison.
 pub(crate) async fn correct<C: PartialEq + Clone, T, L, A>(
+    mut found: T,
     look: impl Fn() -> L,
+    corrections_of: impl Fn(&T) -> Vec<Correction<C>>,
     apply: impl Fn(usize, C) -> A,
 ) -> Result<T>
 where
-    L: Future<Output = Result<(Vec<Correction<C>>, T)>>,
+    L: Future<Output = Result<T>>,
     A: Future<Output = Result<()>>,
 {
     let mut waiting: Vec<(usize, C, Instant)> = Vec::new();
-    let mut looks = 0;
-    loop {
-        let (corrections, found) = look().await?;
-        looks += 1;
-        if corrections.is_empty() || looks == MAX_LOOKS {
-            return Ok(found);
+    for _ in 0..MAX_LOOKS {
+        let corrections = corrections_of(&found);
+        if corrections.is_empty() {
+            break;
         }
         let before = std::mem::take(&mut waiting);
         let mut writes = Vec::new();
@@ -81,7 +96,9 @@ where
         if try_join_all(writes).await?.is_empty() {
             time::sleep_awake(time::awake() + LOOK_PAUSE).await;
         }
+        found = look().await?;
     }
+    Ok(found)
 }
 
 /// The differences that `look` finds twice.

@@ -1,9 +1,9 @@
-//! What pools and streams with parts have in common: the choice of a part, reads without a missing one, and the agreement on settings.
+//! Code for both pools and streams with parts: load spreading, reads that tolerate a missing part, and read repair of settings.
 
 mod agreement;
 mod spreader;
 
-pub(crate) use agreement::{Correction, Doubts, correct, lasting};
+pub(crate) use agreement::{Correction, Doubts, correct, lasting, read_for_comparison};
 pub(crate) use spreader::Spreader;
 
 use std::time::Duration;

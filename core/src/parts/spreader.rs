@@ -34,6 +34,12 @@ enum Health {
     AvoidedUntil(Instant),
 }
 
+impl Health {
+    const fn is_avoided(self) -> bool {
+        matches!(self, Self::AvoidedUntil(_))
+    }
+}
+
 impl Spreader {
     pub(crate) fn new(parts: usize, has_shards: bool) -> Self {
         let state = State { turn: None, parts: vec![Health::Unknown; parts] };
@@ -63,7 +69,7 @@ impl Spreader {
         let count = parts.len();
         // Any part, because a program may add only one item.
         let (index, taken) = turn.get_or_insert_with(|| (time::random_u64() as usize % count, 0));
-        let is_usable = |index: &usize| !matches!(parts[*index], Health::AvoidedUntil(_));
+        let is_usable = |index: &usize| !parts[*index].is_avoided();
         if *taken >= per_turn || !is_usable(index) {
             let usable = (1..=count).map(|distance| (*index + distance) % count).find(is_usable);
             (*index, *taken) = (usable.unwrap_or((*index + 1) % count), 0);
@@ -94,7 +100,7 @@ impl Spreader {
         };
         let after_probes = async {
             let _alone = probing.lock().await;
-            let is_avoided = |index: usize| matches!(self.state.lock().parts[index], Health::AvoidedUntil(_));
+            let is_avoided = |index: usize| self.state.lock().parts[index].is_avoided();
             let index = if is_avoided(index) { self.next(items, per_turn) } else { index };
             if self.has_just_answered(index) || is_avoided(index) {
                 return index;
@@ -117,7 +123,7 @@ impl Spreader {
     pub(crate) fn may_try_another<T>(&self, outcome: &Result<T>) -> bool {
         outcome.as_ref().is_err_and(|error| {
             error.is_outage() && error.kind() != ErrorKind::Timeout && !error.maybe_applied()
-        }) && self.state.lock().parts.iter().any(|part| !matches!(part, Health::AvoidedUntil(_)))
+        }) && self.state.lock().parts.iter().any(|part| !part.is_avoided())
     }
 
     fn has_just_answered(&self, index: usize) -> bool {

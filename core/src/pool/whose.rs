@@ -38,6 +38,16 @@ impl Whose {
         Ok(self.key())
     }
 
+    /// Its name in a sentence.
+    pub(super) fn subject(&self) -> String {
+        match self {
+            Self::Tenant(name) => format!("the tenant {name:?}"),
+            Self::Kind(name) => format!("the kind {name:?}"),
+            Self::Key(key) | Self::TenantKey { key, .. } => format!("the key {key:?}"),
+            Self::Pool => "the pool".to_owned(),
+        }
+    }
+
     pub(super) fn key(&self) -> Key {
         match self {
             Self::Tenant(name) => keys::tenant_limit(name),

@@ -7,7 +7,7 @@ use ponos::{ErrorKind, Ponos, Result, StreamOptions};
 use ponos_test_support::{Cluster, RedisServer, STEADY, patient};
 use tokio::time::{Instant, sleep_until};
 
-use super::random_controls::{FAULT_AFTER, PHASE, run};
+use super::random_controls::{FAULT_AFTER, PHASE_TIME, run};
 
 /// Whether an export of the scope succeeds, and the metrics name no missing part.
 async fn is_whole(client: &Ponos) -> Result<bool> {
@@ -72,18 +72,18 @@ async fn the_first_dead_letter_of_each_life_creates_all_parts_of_its_stream() ->
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "make ci-long: it takes two minutes"]
 async fn after_each_loss_of_a_shard_parts_behave_as_one() -> Result<()> {
-    const PHASES: usize = 3;
+    const PHASE_COUNT: usize = 3;
     let mut cluster = Cluster::start(0, STEADY);
     let (url, began) = (cluster.url(), Instant::now());
     let restarts = async {
-        for phase in 0..PHASES {
-            sleep_until(began + PHASE * phase as u32 + FAULT_AFTER).await;
+        for phase in 0..PHASE_COUNT {
+            sleep_until(began + PHASE_TIME * phase as u32 + FAULT_AFTER).await;
             tokio::task::block_in_place(|| cluster.nodes[phase].restart());
         }
     };
     let (many, one, ()) = tokio::join!(
-        Box::pin(run(1, PHASES, 6, async || Ponos::open(&url).await)),
-        Box::pin(run(1, PHASES, 1, async || Ponos::open("memory://parts-as-one").await)),
+        Box::pin(run(1, PHASE_COUNT, 6, async || Ponos::open(&url).await)),
+        Box::pin(run(1, PHASE_COUNT, 1, async || Ponos::open("memory://parts-as-one").await)),
         restarts
     );
     assert_eq!(many?, one?);

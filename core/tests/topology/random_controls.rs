@@ -15,7 +15,7 @@ use ponos::{Delivery, Ponos, Pool, Result, Serving, Stream, StreamOptions, Ttl};
 use ponos_test_support::Chance;
 use tokio::time::{Instant, sleep, sleep_until};
 
-pub(crate) const PHASE: Duration = Duration::from_secs(40);
+pub(crate) const PHASE_TIME: Duration = Duration::from_secs(40);
 pub(crate) const FAULT_AFTER: Duration = Duration::from_secs(3);
 /// The shard is back before this.
 const WORK_AFTER: Duration = Duration::from_secs(22);
@@ -24,7 +24,7 @@ const NOTES_AFTER: Duration = Duration::from_secs(37);
 const KINDS: [&str; 2] = ["mail", "report"];
 const GROUPS: [&str; 2] = ["billing", "audit"];
 const TENANT: &str = "acme";
-const ITEMS: usize = 18;
+const ITEM_COUNT: usize = 18;
 
 /// A task or event that was handled: its phase, its kind or group, who has handled it, its number, and when.
 type Handled = (usize, String, &'static str, usize, Instant);
@@ -44,7 +44,9 @@ enum Control {
 }
 
 fn random_control(chance: &mut Chance) -> Control {
-    let (kind, group, is_on) = (*chance.pick(&KINDS), *chance.pick(&GROUPS), chance.percent(50));
+    let kind = *chance.pick(&KINDS);
+    let group = *chance.pick(&GROUPS);
+    let is_on = chance.percent(50);
     match chance.below(12) {
         0 => Control::Pause(None, chance.percent(30)),
         1 => Control::PauseTenant(chance.percent(30)),
@@ -138,7 +140,7 @@ impl Program {
     }
 
     async fn add_items(&self, phase: usize) -> Result<()> {
-        for number in 0..ITEMS {
+        for number in 0..ITEM_COUNT {
             let (payload, key) = (format!("{phase} {number}"), format!("{phase}-{number}"));
             for kind in KINDS {
                 let options = TaskOptions::default().tenant(TENANT).id(format!("{kind}-{key}"));
@@ -187,7 +189,9 @@ pub(crate) async fn run(
     parts: usize,
     connect: impl AsyncFn() -> Result<Ponos>,
 ) -> Result<Vec<Vec<String>>> {
-    let (began, log, mut chance) = (Instant::now(), Log::default(), Chance::new(seed));
+    let began = Instant::now();
+    let log = Log::default();
+    let mut chance = Chance::new(seed);
     // They are on different shards.
     let scope = *chance.pick(&["a", "b", "c"]);
     let open = async || Program::open(connect().await?, scope, parts).await;
@@ -199,7 +203,7 @@ pub(crate) async fn run(
     let mut work = Some(host.as_ref().unwrap().work(&log).await?);
     let mut notes = Vec::new();
     for phase in 0..phases {
-        let start = began + PHASE * phase as u32;
+        let start = began + PHASE_TIME * phase as u32;
         let controls: Vec<_> = (0..7).map(|_| random_control(&mut chance)).collect();
         for control in &controls[1..] {
             operator.apply(*control).await?;
@@ -235,7 +239,7 @@ pub(crate) async fn run(
         let mut of_phase = operator.notes(phase, &log).await?;
         of_phase.push(format!("{controls:?}"));
         notes.push(of_phase);
-        sleep_until(start + PHASE).await;
+        sleep_until(start + PHASE_TIME).await;
     }
     Ok(notes)
 }

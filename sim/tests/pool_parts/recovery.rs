@@ -4,15 +4,15 @@ use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
 use ponos::pool::{PoolOptions, TaskOptions, Whose};
-use ponos::stream::{PublishOptions, ReaderOptions, Start};
-use ponos::{MetricsOptions, StreamOptions};
+use ponos::stream::{PublishOptions, ReaderOptions, SinkOptions, Start};
+use ponos::{MetricsOptions, Sink, Stream, StreamOptions, Ttl};
 use ponos_sim::fault::{Cause, Failover, Fault};
 use ponos_sim::run::stage_on;
 use ponos_sim::topology::Topology::Cluster;
 use ponos_test_support::Chance;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
-use super::random_controls::{FAULT_AFTER, PHASE, run};
+use super::random_controls::{FAULT_AFTER, PHASE_TIME, run};
 use super::{PART_COUNT, POOL_NAME, Runs, connect, in_part, ms, open};
 
 const fn outage(key: &'static str, cause: Cause, takes: u64) -> Fault {
@@ -21,7 +21,7 @@ const fn outage(key: &'static str, cause: Cause, takes: u64) -> Fault {
 
 #[test]
 fn after_outages_and_losses_many_parts_behave_as_one() {
-    const PHASES: usize = 4;
+    const PHASE_COUNT: usize = 4;
     let seeds = std::env::var("PONOS_PARTS_SEEDS").map_or(3, |count| count.parse().unwrap());
     for seed in 1..=seeds {
         let mut chance = Chance::new(seed);
@@ -33,14 +33,14 @@ fn after_outages_and_losses_many_parts_behave_as_one() {
                 11_000,
             );
             (
-                (PHASE * phase as u32 + FAULT_AFTER).as_millis() as u64,
+                (PHASE_TIME * phase as u32 + FAULT_AFTER).as_millis() as u64,
                 if chance.percent(60) { Fault::Flush } else { stop },
             )
         };
-        let faults: Vec<_> = (0..PHASES).map(fault).collect();
+        let faults: Vec<_> = (0..PHASE_COUNT).map(fault).collect();
         let [many, one] = [(parts, &faults[..]), (1, &[])].map(|(parts, faults)| {
             stage_on(Cluster, seed, 1, faults, async |net| {
-                run(seed, PHASES, parts, async || Ok(connect(&net, 0).await)).await
+                run(seed, PHASE_COUNT, parts, async || Ok(connect(&net, 0).await)).await
             })
             .unwrap_or_else(|error| panic!("seed {seed}, {parts} parts, {faults:?}: {error}"))
         });
@@ -92,7 +92,7 @@ fn a_part_that_has_missed_a_pause_gets_it_before_it_takes_work() {
 
 #[test]
 fn what_any_part_can_take_goes_to_one_that_answers_and_only_once() {
-    const ITEMS: usize = 500;
+    const ITEM_COUNT: usize = 500;
     for cause in [Cause::Kill, Cause::Stop] {
         stage_on(Cluster, 1, 1, &[(2_000, outage(POOL_NAME, cause, 30_000))], async |net| {
             let began = Instant::now();
@@ -108,7 +108,7 @@ fn what_any_part_can_take_goes_to_one_that_answers_and_only_once() {
                 );
                 task.and(event).unwrap();
             };
-            join_all((0..ITEMS).map(add)).await;
+            join_all((0..ITEM_COUNT).map(add)).await;
 
             let mut options = MetricsOptions::default();
             options.server = true;
@@ -126,15 +126,15 @@ fn what_any_part_can_take_goes_to_one_that_answers_and_only_once() {
                 [value("ponos_part_missing{", "pool="), value("ponos_part_missing{", "stream=")],
                 [1, 1]
             );
-            assert_eq!([value("ponos_tasks{", "queued"), value("ponos_group_lag{", "")], [ITEMS; 2]);
-            assert_eq!(value("ponos_tasks_enqueued_total{", r#"missing_parts="2""#), ITEMS);
+            assert_eq!([value("ponos_tasks{", "queued"), value("ponos_group_lag{", "")], [ITEM_COUNT; 2]);
+            assert_eq!(value("ponos_tasks_enqueued_total{", r#"missing_parts="2""#), ITEM_COUNT);
 
             sleep(ms(60_000)).await;
-            assert_eq!(pool.info().await.unwrap().kinds[0].queued, ITEMS as u64);
-            assert_eq!(stream.info().await.unwrap().unwrap().len, ITEMS as u64);
+            assert_eq!(pool.info().await.unwrap().kinds[0].queued, ITEM_COUNT as u64);
+            assert_eq!(stream.info().await.unwrap().unwrap().len, ITEM_COUNT as u64);
             let mut reader = stream.reader_with(ReaderOptions::default().from(Start::First)).await.unwrap();
             let mut payloads = BTreeSet::new();
-            for _ in 0..ITEMS {
+            for _ in 0..ITEM_COUNT {
                 assert!(payloads.insert(reader.next().await.unwrap().unwrap().event().unwrap().payload()));
             }
         });
@@ -172,4 +172,112 @@ fn after_the_loss_of_its_directory_an_object_is_found_by_its_name() {
         assert_eq!((stream.parts(), stream.differences().await.unwrap()), (PART_COUNT, Vec::new()));
         stream.group("g").await.unwrap();
     });
+}
+
+/// Events with so many keys reach all parts.
+const KEY_COUNT: usize = 30;
+
+/// One shard starts again after 60 s, with the data that it had after 10 s.
+const OLD_SNAPSHOT: [(u64, Fault); 1] = [(60_000, Fault::Restart(50_000))];
+
+async fn publish_to_all(stream: &Stream, topic: &str) {
+    for key in 0..KEY_COUNT {
+        stream.publish_with(topic, "", PublishOptions::default().key(&key.to_string())).await.unwrap();
+    }
+}
+
+/// Takes events until none comes, and counts those of the topics "old" and "new".
+async fn count_topics(sink: &Sink) -> [usize; 2] {
+    let mut counts = [0; 2];
+    while let Ok(item) = timeout(ms(15_000), sink.next()).await {
+        if let Some(event) = item.unwrap().unwrap().event() {
+            counts[usize::from(event.topic() == "new")] += 1;
+            event.ack().await.unwrap();
+        }
+    }
+    counts
+}
+
+#[test]
+fn a_group_that_is_younger_than_a_snapshot_keeps_its_start() {
+    for (from, old_events) in [(Start::End, 0), (Start::First, KEY_COUNT)] {
+        for stays_open in [true, false] {
+            stage_on(Cluster, 1, 1, &OLD_SNAPSHOT, async |net| {
+                let began = Instant::now();
+                let client = connect(&net, 0).await;
+                let stream =
+                    client.stream_with("events", StreamOptions::default().parts(PART_COUNT)).await.unwrap();
+                publish_to_all(&stream, "old").await;
+                sleep_until(began + ms(20_000)).await;
+                let mut sink = stream.sink_with("g", SinkOptions::default().from(from)).await.unwrap();
+                if !stays_open {
+                    sink.close().await.unwrap();
+                }
+                sleep_until(began + ms(70_000)).await;
+                publish_to_all(&stream, "new").await;
+                if !stays_open {
+                    sink = stream.sink("g").await.unwrap();
+                }
+                let [old, new] = count_topics(&sink).await;
+                assert_eq!(new, KEY_COUNT, "{from:?}, open: {stays_open}");
+                // Events that were prefetched from the lost part come again.
+                assert!((old_events..=2 * old_events).contains(&old), "{from:?}, open: {stays_open}: {old}");
+            });
+        }
+    }
+}
+
+#[test]
+fn a_deleted_group_does_not_come_back_with_a_snapshot() {
+    stage_on(Cluster, 1, 1, &OLD_SNAPSHOT, async |net| {
+        let began = Instant::now();
+        let client = connect(&net, 0).await;
+        let stream = client.stream_with("events", StreamOptions::default().parts(PART_COUNT)).await.unwrap();
+        stream.sink("g").await.unwrap().close().await.unwrap();
+        publish_to_all(&stream, "old").await;
+        sleep_until(began + ms(20_000)).await;
+        assert!(stream.delete_group("g").await.unwrap());
+        sleep_until(began + ms(70_000)).await;
+        assert_eq!(stream.differences().await.unwrap(), [r#"the group "g" is in only 2 of 6 parts"#]);
+        let sink = stream.sink("g").await.unwrap();
+        publish_to_all(&stream, "new").await;
+        assert_eq!(count_topics(&sink).await, [0, KEY_COUNT]);
+    });
+}
+
+#[test]
+fn a_part_that_was_created_again_ends_with_the_others() {
+    stage_on(Cluster, 1, 3, &[(30_000, Fault::Flush)], async |net| {
+        let began = Instant::now();
+        let options = StreamOptions::default().parts(PART_COUNT).ttl(Ttl::Fixed(ms(100_000)));
+        for (number, at) in [(0, 0), (1, 40_000), (2, 60_000)] {
+            sleep_until(began + ms(at)).await;
+            let client = connect(&net, number).await;
+            publish_to_all(&client.stream_with("events", options.clone()).await.unwrap(), "new").await;
+            client.close().await;
+        }
+        sleep_until(began + ms(105_000)).await;
+        let stream = connect(&net, 0).await.stream("events").await.unwrap();
+        assert!(stream.info().await.unwrap().is_none());
+    });
+}
+
+#[test]
+fn a_stream_whose_creator_is_killed_has_lost_nothing() {
+    for kill_after_micros in (0..40).map(|step| step * 400) {
+        stage_on(Cluster, 1, 2, &[], async |net| {
+            let creator = connect(&net, 0).await;
+            let stream =
+                creator.stream_with("events", StreamOptions::default().parts(PART_COUNT)).await.unwrap();
+            let time = std::time::Duration::from_micros(kill_after_micros);
+            drop(timeout(time, stream.publish("t", "")).await);
+            net.kill(0);
+            sleep(ms(5_000)).await;
+            let client = connect(&net, 1).await;
+            let mut options = MetricsOptions::default();
+            options.server = true;
+            assert!(!client.metrics(options).await.unwrap().contains("ponos_part_missing{"), "{time:?}");
+            client.scope("events").export(&mut Vec::new()).await.unwrap();
+        });
+    }
 }

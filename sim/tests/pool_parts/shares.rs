@@ -171,7 +171,7 @@ fn sixteen_parts_need_few_more_script_calls_than_one() {
 
 /// The bytes that the servers send for a task of a backlog under a limit. Joining the parts is not counted.
 fn bytes_for_a_task(parts: usize, limit: Limit, workers: usize) -> usize {
-    const TENANTS: usize = 200;
+    const TENANT_COUNT: usize = 200;
     const TASKS_PER_TENANT: usize = 5;
     stage_on(Cluster, 1, workers, &[], async |net| {
         let (mut clients, mut running) = (Vec::new(), Vec::new());
@@ -184,16 +184,16 @@ fn bytes_for_a_task(parts: usize, limit: Limit, workers: usize) -> usize {
         let (pool, few) = (&clients[0].1, Whose::Kind("few".to_owned()));
         pool.limit(&few, limit).await.unwrap();
         pool.pause(&few).await.unwrap();
-        for number in 0..TENANTS {
+        for number in 0..TENANT_COUNT {
             fill(&pool.for_tenant(&format!("tenant{number}")), "few", TASKS_PER_TENANT, 0).await;
         }
         let (before, began) = (net.sent_bytes(), Instant::now());
         pool.resume(&few).await.unwrap();
-        while runs.matching(|run| run.has_returned).len() < TENANTS * TASKS_PER_TENANT {
+        while runs.matching(|run| run.has_returned).len() < TENANT_COUNT * TASKS_PER_TENANT {
             assert!(began.elapsed() < ms(60_000), "{parts} parts, {limit:?}");
             sleep(ms(100)).await;
         }
-        (net.sent_bytes() - before) / (TENANTS * TASKS_PER_TENANT)
+        (net.sent_bytes() - before) / (TENANT_COUNT * TASKS_PER_TENANT)
     })
 }
 
@@ -208,9 +208,9 @@ fn under_a_limit_ten_times_the_parts_cost_at_most_three_times_the_bytes() {
 
 #[test]
 fn a_rate_reaches_each_tenant_within_four_seconds() {
-    for seed in 1..=3 {
+    for (seed, parts) in [(1, 12), (2, 12), (3, 12), (4, 128)] {
         stage_on(Cluster, seed, 1, &[], async |net| {
-            let (_client, pool) = open(&net, 0, 12).await;
+            let (_client, pool) = open(&net, 0, parts).await;
             let rate = Some(Rate { count: 20, per: 1_000, burst: 1 });
             pool.limit(&Whose::Kind("paced".to_owned()), Limit { rate, ..Limit::default() }).await.unwrap();
             for tenant in 0..24 {
@@ -223,7 +223,7 @@ fn a_rate_reaches_each_tenant_within_four_seconds() {
             let tenants: BTreeSet<_> = started.iter().map(|run| &run.tenant).collect();
             assert!(
                 tenants.len() == 24 && started.len() >= 72,
-                "{} tenants, {} starts",
+                "{parts} parts: {} tenants, {} starts",
                 tenants.len(),
                 started.len()
             );

@@ -1,4 +1,4 @@
-//! What was set for a whole pool holds in each part: pauses, limits, assignments, and the options that workers store.
+//! Read repair of the settings of a pool with parts: pauses, limits, assignments, and the options that workers store.
 //!
 //! See [`crate::parts`] for the rule. A part is *new* until a worker has joined it, and a worker compares the parts before it joins.
 
@@ -19,10 +19,10 @@ use ponos_pool_model::pool::store::Table;
 use ponos_pool_model::pool::wire::Wire;
 
 use super::Parts;
-use crate::parts::{Correction, SHARD_PATIENCE, ask_all, correct, lasting};
+use crate::parts::{Correction, correct, lasting, read_for_comparison};
 use crate::pool::{Pool, Shared, Whose};
 
-/// What one part has of the settings of the whole.
+/// The settings of the whole pool, as one part has them.
 struct Controls {
     exists: bool,
     has_had_worker: bool,
@@ -95,7 +95,8 @@ impl Comparison {
 impl Parts {
     async fn controls(&self, part: &Shared) -> Result<Controls> {
         let (header, rows) = tokio::try_join!(biased; part.header(), part.table(Table::Limits))?;
-        let (mut pauses, mut limits) = (BTreeSet::new(), BTreeMap::new());
+        let mut pauses = BTreeSet::new();
+        let mut limits = BTreeMap::new();
         for (key, row) in rows {
             if let Some(name) = key.strip_prefix(&keys::pause("")[..]) {
                 pauses.extend(self.is_divided(name).then(|| name.to_vec()));
@@ -108,17 +109,10 @@ impl Parts {
 
     /// It fails if the part `own` does not answer.
     #[boxed]
-    async fn compare(&self, own: usize, created: &[usize]) -> Result<(Vec<Correction<Change>>, Comparison)> {
-        let reads: Vec<_> = self.members.iter().map(|member| self.controls(member)).collect();
-        let mut parts = Vec::new();
-        for (index, answer) in ask_all(SHARD_PATIENCE, reads).await.into_iter().enumerate() {
-            parts.push(match answer {
-                Err(error) if index != own && error.is_outage() => None,
-                answer => Some(answer.map_err(|error| self.members[index].role.note_failure(error))?),
-            });
-        }
-        let comparison = Comparison::new(parts, created);
-        Ok((comparison.corrections(), comparison))
+    async fn compare(&self, own: usize, created: &[usize]) -> Result<Comparison> {
+        let reads = self.members.iter().map(|member| self.controls(member)).collect();
+        let explain = |index: usize, error| self.members[index].role.note_failure(error);
+        Ok(Comparison::new(read_for_comparison(own, reads, explain).await?, created))
     }
 
     #[boxed]
@@ -148,14 +142,12 @@ impl Parts {
         if !self.doubts.has(own) {
             return Ok(());
         }
-        let (_, first) = self.compare(own, created).await?;
+        let first = self.compare(own, created).await?;
         let absent = first.answers().filter(|(_, part)| !part.exists).map(|(index, _)| index);
         let created: Vec<_> = absent.chain(created.iter().copied()).collect();
-        let found = if first.corrections().is_empty() {
-            first
-        } else {
-            correct(|| self.compare(own, &created), |index, change| self.change(index, change)).await?
-        };
+        let look = || self.compare(own, &created);
+        let found =
+            correct(first, look, Comparison::corrections, |index, change| self.change(index, change)).await?;
         self.restore_limits(own, found.unequal_limits()).await?;
         let new: Vec<_> =
             found.answers().map(|(index, _)| index).filter(|index| !found.voters.contains(index)).collect();
@@ -192,7 +184,7 @@ impl Parts {
 
     #[boxed]
     async fn differences(&self) -> Result<Vec<String>> {
-        let (_, found) = self.compare(0, &[]).await?;
+        let found = self.compare(0, &[]).await?;
         let mut differences = Vec::new();
         for name in found.answers().flat_map(|(_, part)| &part.pauses).collect::<BTreeSet<_>>() {
             let paused = found.answers().filter(|(_, part)| part.pauses.contains(name)).count();
@@ -227,18 +219,14 @@ impl Parts {
 }
 
 fn subject(limit: &[u8]) -> String {
-    match Whose::of_key(limit) {
-        Some(Whose::Kind(name)) => format!("the kind {name:?}"),
-        Some(Whose::Tenant(name)) => format!("the tenant {name:?}"),
-        Some(Whose::Key(name) | Whose::TenantKey { key: name, .. }) => format!("the key {name:?}"),
-        Some(Whose::Pool) | None => "the pool".to_owned(),
-    }
+    Whose::of_key(limit).unwrap_or(Whose::Pool).subject()
 }
 
 impl Shared {
     /// The records whose keys begin with this letter, without it.
     async fn records_with(&self, letter: &[u8]) -> Result<Vec<(Bytes, Bytes)>> {
-        let (mut records, mut next) = (Vec::new(), Some(0));
+        let mut records = Vec::new();
+        let mut next = Some(0);
         while let Some(cursor) = next {
             let page;
             (page, next) = self.read(|| self.link.records_with(letter[0], cursor)).await?;
@@ -263,7 +251,7 @@ impl Shared {
 }
 
 impl Pool {
-    /// Says what is not the same in all parts, although it was set for the whole pool.
+    /// Names the settings of the whole pool that are not the same in all parts.
     #[doc(hidden)]
     #[boxed]
     pub async fn differences(&self) -> Result<Vec<String>> {

@@ -4,6 +4,7 @@
 //! that finds a queue full.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::join_all;
@@ -85,14 +86,13 @@ impl Parts {
     }
 
     /// Balances limits that block the part `own`, together with the requests of other parts. `weights` has its new weights by limit.
-    /// Returns the asking parts that this call has changed.
     #[boxed]
     pub(crate) async fn balance_together(
         &self,
         own: usize,
         limits: Vec<Key>,
         weights: BTreeMap<Key, u64>,
-    ) -> Result<BTreeSet<usize>> {
+    ) -> Result<Balanced> {
         {
             let asks = &mut *self.asks.lock();
             asks.parts.insert(own);
@@ -101,7 +101,7 @@ impl Parts {
         }
         let _alone = self.balancing.lock().await;
         let asks = std::mem::take(&mut *self.asks.lock());
-        Ok(self.balance(asks).await?.changed)
+        self.balance(asks).await
     }
 
     async fn balance(&self, asks: Asks) -> Result<Balanced> {
@@ -118,13 +118,15 @@ impl Parts {
     #[boxed]
     async fn balance_among(&self, mut circle: BTreeSet<usize>, asks: Asks) -> Result<Balanced> {
         let Asks { parts: mut askers, limits, weights, arriving } = asks;
-        let mut outcome = Balanced { has_capacity: true, changed: BTreeSet::new() };
-        let (mut names, first_askers) = (Vec::from_iter(limits), askers.clone());
+        let mut outcome = Balanced { has_capacity: true, changed: BTreeSet::new(), turns: BTreeMap::new() };
+        let mut names = Vec::from_iter(limits);
+        let first_askers = askers.clone();
         for _ in 0..MAX_ROUNDS {
             if names.is_empty() {
                 break;
             }
-            let (mut writes, mut receivers) = (Writes::new(), BTreeSet::new());
+            let mut writes = Writes::new();
+            let mut receivers = BTreeSet::new();
             let mut round = Round::new(self, askers.clone(), std::mem::take(&mut names), arriving as u64);
             round.read_around(circle).await?;
             for mut survey in round.surveys {
@@ -137,6 +139,9 @@ impl Parts {
                 receivers.extend(
                     self.by_sightings(std::slice::from_ref(&name), |sightings| sightings.receivers(&next)),
                 );
+                if let Some(turn) = survey.begun_turn(&next) {
+                    outcome.turns.insert(name.clone(), Duration::from_micros(turn));
+                }
                 names.extend((!next.is_empty()).then_some(name));
                 writes.extend(next);
             }
@@ -167,11 +172,13 @@ impl Parts {
 }
 
 /// The outcome of [`Parts::balance`].
-struct Balanced {
+pub(crate) struct Balanced {
     /// Whether the whole limits let the arriving tasks wait.
     has_capacity: bool,
     /// The asking parts whose grants it has changed.
-    changed: BTreeSet<usize>,
+    pub(crate) changed: BTreeSet<usize>,
+    /// The rates that it has given to a part for one turn, with the length of that.
+    pub(crate) turns: BTreeMap<Key, Duration>,
 }
 
 impl Pool {

@@ -128,7 +128,8 @@ impl<'a> Round<'a> {
         indexes: &BTreeSet<usize>,
         patience: Duration,
     ) -> Option<Error> {
-        let (parts, began) = (self.parts, time::now());
+        let parts = self.parts;
+        let began = time::now();
         let reads: Vec<_> = indexes
             .iter()
             .map(|index| timed_readings(&parts.members[*index], &self.names, began, patience))

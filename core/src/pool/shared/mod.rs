@@ -244,12 +244,7 @@ pub(super) fn accepted(reply: Reply) -> Result<Reply> {
         Reply::NotFound(()) => Error::not_found("there is no such task (any more)"),
         Reply::Limited(limit) => {
             let whose = match Whose::of_key(&limit) {
-                Some(Whose::Tenant(name)) => format!("tasks of the tenant {name:?}"),
-                Some(Whose::Kind(name)) => format!("tasks of the kind {name:?}"),
-                Some(Whose::Key(name) | Whose::TenantKey { key: name, .. }) => {
-                    format!("tasks of the key {name:?}")
-                }
-                Some(Whose::Pool) => "tasks of the pool".to_owned(),
+                Some(whose) => format!("tasks of {}", whose.subject()),
                 None => "messages to the resident".to_owned(),
             };
             Error::new(

@@ -1,159 +1,26 @@
-//! What was set for a whole stream holds in each part: its limits, its time to live, and its groups with their settings and pauses.
+//! Read repair of the settings of a stream with parts: its limits, its time to live, and its groups with their settings and pauses.
 //!
-//! See [`crate::parts`] for the rule. A part that lacks a setting or a group has no vote on it.
+//! See [`crate::parts`] for the rule.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod comparison;
+
+use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use ponos_base::time;
 use ponos_engine::stream::Joined;
 use ponos_macros::boxed;
-use ponos_model::error::{Error, ErrorKind, Result, quoted};
-use ponos_model::parts::majority;
-use ponos_model::policy::{Policy, PolicyRecord, Ttl};
-use ponos_model::stream::group::{Control, Edit, Group, Request};
-use ponos_model::stream::settings::{Settings, Start};
-use ponos_store::object::{Kind, Object};
+use ponos_model::error::{Error, ErrorKind, Result};
+use ponos_model::policy::{Policy, Ttl};
+use ponos_model::stream::group::{Control, Edit, Request};
+use ponos_model::stream::settings::Start;
 
+use self::comparison::{Change, Comparison, Controls, SAME_MOMENT_MS};
 use super::presence::create_if_absent;
 use super::{PartSet, Parted};
-use crate::parts::{Correction, SHARD_PATIENCE, ask_all, correct, lasting};
+use crate::parts::{correct, lasting, read_for_comparison};
 use crate::stream::{Shared, Stream};
-
-/// Parts that are created together begin within this time of each other, and so do their times to live.
-const SAME_MOMENT_MS: u64 = 2_000;
-
-/// A part is young for this long. Whoever creates one gives it the groups of the others at once.
-const YOUTH_MS: u64 = 5_000;
-
-/// What one part has of the settings of the whole.
-struct Controls {
-    /// When its incarnation began; 0 if it does not exist.
-    birth: u64,
-    record: PolicyRecord,
-    groups: BTreeMap<String, Arc<Group>>,
-}
-
-#[derive(Clone, PartialEq)]
-enum Change {
-    Create,
-    Limits(Policy),
-    Deadline(Option<u64>),
-    /// Creates a group as the first of its `holders` has it. If the part was lost, the group has seen none of its events.
-    Group {
-        name: String,
-        holders: Vec<usize>,
-        was_lost: bool,
-    },
-    Edit(String, Edit),
-}
-
-/// The controls of all parts; `None` for one that has not answered.
-struct Comparison(Vec<Option<Controls>>);
-
-fn limits_of(record: &PolicyRecord) -> Option<[u64; 6]> {
-    Some(Policy { ttl: None, ..record.policy })
-        .filter(|limits| !limits.is_empty())
-        .map(|limits| limits.numbers())
-}
-
-impl Comparison {
-    fn existing(&self) -> impl Iterator<Item = (usize, &Controls)> + Clone {
-        let answers = self.0.iter().enumerate().filter_map(|(index, part)| Some((index, part.as_ref()?)));
-        answers.filter(|(_, part)| part.birth > 0)
-    }
-
-    /// The parts that have another value than the majority, each with that of the majority, and with whether it has none.
-    fn outvoted<T: Ord + Clone>(&self, value: impl Fn(&Controls) -> Option<T>) -> Vec<(usize, T, bool)> {
-        let votes: Vec<_> = self.existing().filter_map(|(_, part)| value(part)).collect();
-        let silent = self.0.iter().filter(|part| part.is_none()).count();
-        let outvoted = |(index, part): (usize, &Controls)| {
-            let own = value(part);
-            let agreed = majority(&votes, if own.is_some() { silent } else { 0 })?;
-            (own.as_ref() != Some(&agreed)).then_some((index, agreed, own.is_none()))
-        };
-        self.existing().filter_map(outvoted).collect()
-    }
-
-    /// `joined` is the group that the caller is about to join.
-    fn corrections(&self, joined: Option<&str>, now: u64) -> Vec<Correction<Change>> {
-        let mut all = Vec::new();
-        let mut add = |index, change, is_certain| all.push(Correction { index, change, is_certain });
-        // At the end of a time to live, the parts go one after the other.
-        if self.existing().any(|(_, part)| part.record.is_due(now + SAME_MOMENT_MS))
-            || self.existing().next().is_none()
-        {
-            return all;
-        }
-        for (index, _) in
-            self.0.iter().enumerate().filter(|(_, part)| part.as_ref().is_some_and(|part| part.birth == 0))
-        {
-            add(index, Change::Create, false);
-        }
-        let is_young = |index: usize| self.0[index].as_ref().is_some_and(|part| now < part.birth + YOUTH_MS);
-        for (index, limits, has_none) in self.outvoted(|part| limits_of(&part.record)) {
-            add(index, Change::Limits(Policy::from_numbers(limits)), has_none);
-        }
-        let deadlines: BTreeSet<_> = self.existing().filter_map(|(_, part)| part.record.deadline).collect();
-        let earliest_near =
-            |deadline: u64| deadlines.range(deadline.saturating_sub(SAME_MOMENT_MS)..).next().copied();
-        // Reversed, so that the earlier deadline wins a tie: the later one is that of a part which was created again.
-        let deadline_of = |part: &Controls| {
-            part.record
-                .policy
-                .ttl
-                .map(|_| part.record.deadline.and_then(earliest_near).map(std::cmp::Reverse))
-        };
-        for (index, deadline, has_none) in self.outvoted(deadline_of) {
-            add(index, Change::Deadline(deadline.map(|deadline| deadline.0)), has_none);
-        }
-        for name in self.existing().flat_map(|(_, part)| part.groups.keys()).collect::<BTreeSet<_>>() {
-            let control = |part: &Controls| part.groups.get(name).map(|group| group.control().clone());
-            let mut holders: Vec<_> =
-                self.existing().filter(|(_, part)| part.groups.contains_key(name)).collect();
-            holders.sort_by_key(|(_, part)| part.birth);
-            let oldest = holders[0].1;
-            let holders: Vec<_> = holders.into_iter().map(|(index, _)| index).collect();
-            let is_in_most = 2 * holders.len() >= self.existing().count();
-            for (index, part) in self.existing().filter(|(_, part)| !part.groups.contains_key(name)) {
-                let is_much_younger = part.birth > oldest.birth + SAME_MOMENT_MS;
-                let was_lost = is_much_younger || (is_young(index) && part.birth > oldest.birth);
-                // Otherwise the group is being created or deleted, or that has failed.
-                if was_lost || (joined == Some(name) && is_in_most) {
-                    let change = Change::Group { name: name.clone(), holders: holders.clone(), was_lost };
-                    add(index, change, is_much_younger && is_young(index));
-                }
-            }
-            for (index, is_paused, _) in self
-                .outvoted(|part| Some(control(part)?.is_paused))
-                .into_iter()
-                .filter(|(.., has_none)| !has_none)
-            {
-                add(index, Change::Edit(name.clone(), Edit::Pause(is_paused)), false);
-            }
-            for (index, settings, _) in self.outvoted(|part| Some(control(part)?.settings)) {
-                let own = self.0[index].as_ref().and_then(control);
-                let model = self
-                    .existing()
-                    .filter_map(|(_, part)| control(part))
-                    .find(|other| other.settings == settings);
-                if let Some(edit) = own.zip(model).and_then(|(own, model)| edit_towards(&own, model)) {
-                    add(index, Change::Edit(name.clone(), edit), false);
-                }
-            }
-        }
-        all
-    }
-}
-
-/// `None` if no edit can give a group the settings of `model`.
-fn edit_towards(own: &Control, model: Control) -> Option<Edit> {
-    let (ours, theirs) = (Settings::read(&own.settings)?, Settings::read(&model.settings)?);
-    let edit =
-        Edit::Settings { expected: own.settings.clone(), settings: model.settings, former: model.former };
-    ((ours.topics, ours.order) == (theirs.topics, theirs.order)).then_some(edit)
-}
 
 async fn controls(part: &Stream) -> Result<Controls> {
     let shared = &part.shared;
@@ -169,21 +36,11 @@ async fn controls(part: &Stream) -> Result<Controls> {
 impl Parted {
     /// It fails if the part `own` does not answer.
     #[boxed]
-    async fn compare(
-        &self,
-        own: usize,
-        joined: Option<&str>,
-    ) -> Result<(Vec<Correction<Change>>, Comparison)> {
-        let reads: Vec<_> = self.streams.iter().map(controls).collect();
-        let mut parts = Vec::new();
-        for (part, answer) in self.streams.iter().zip(ask_all(SHARD_PATIENCE, reads).await) {
-            parts.push(match answer {
-                Err(error) if part.shared.part_index() != own && error.is_outage() => None,
-                answer => Some(answer.map_err(|error| part.shared.explain(error))?),
-            });
-        }
-        let comparison = Comparison(parts);
-        Ok((comparison.corrections(joined, self.set.link.client.engine.now()), comparison))
+    async fn compare(&self, own: usize) -> Result<Comparison> {
+        let reads = self.streams.iter().map(controls).collect();
+        let explain = |index: usize, error| self.streams[index].shared.explain(error);
+        let parts = read_for_comparison(own, reads, explain).await?;
+        Ok(Comparison { parts, now: self.set.link.client.engine.now() })
     }
 
     #[boxed]
@@ -199,10 +56,10 @@ impl Parted {
                     let ttl = deadline.map_or(Ttl::Unlimited, |at| Ttl::Fixed(left(at)));
                     part.shared.store_policy(Policy { ttl: Some(ttl), ..Policy::default() }).await
                 }
-                Change::Group { name, holders, was_lost } => {
-                    let holders: Vec<_> = holders.iter().map(|index| &self.streams[*index]).collect();
-                    copy_group(&name, &holders, part, was_lost).await
+                Change::CopyGroup { name, source, start } => {
+                    copy_group(&name, &self.streams[source], part, start).await
                 }
+                Change::DeleteGroup(name) => part.delete_group(&name).await.map(drop),
                 Change::Edit(name, edit) => part.edit(&name, 0, edit).await.map(drop),
             }
         };
@@ -212,44 +69,10 @@ impl Parted {
             outcome => outcome.map_err(|error| part.shared.explain(error.with_maybe_applied(false))),
         }
     }
-
-    #[boxed]
-    async fn differences(&self) -> Result<Vec<String>> {
-        let (_, found) = self.compare(0, None).await?;
-        let mut differences = Vec::new();
-        if !found.outvoted(|part| limits_of(&part.record)).is_empty() {
-            differences.push("the parts have different limits of retention".to_owned());
-        }
-        let with_deadline = found.existing().filter(|(_, part)| part.record.deadline.is_some()).count();
-        let count = found.existing().count();
-        if (1..count).contains(&with_deadline) {
-            differences.push(format!("only {with_deadline} of {count} parts have a time to live"));
-        }
-        for name in found.existing().flat_map(|(_, part)| part.groups.keys()).collect::<BTreeSet<_>>() {
-            let controls: Vec<_> =
-                found.existing().filter_map(|(_, part)| Some(part.groups.get(name)?.control())).collect();
-            let (group, paused) = (quoted(name), controls.iter().filter(|control| control.is_paused).count());
-            if controls.len() < count {
-                differences.push(format!("the group {group} is in only {} of {count} parts", controls.len()));
-            } else if (1..count).contains(&paused) {
-                differences.push(format!("the group {group} is paused in only {paused} of {count} parts"));
-            } else if controls.iter().any(|control| control.settings != controls[0].settings) {
-                differences.push(format!("the group {group} has different settings in the parts"));
-            }
-        }
-        Ok(differences)
-    }
 }
 
-/// Creates a group, at the first event that it cannot have seen.
-async fn copy_group(name: &str, holders: &[&Stream], target: &Stream, was_lost: bool) -> Result<()> {
-    let found = holders[0].find(name).await?;
-    let mut passed = None;
-    for holder in holders.iter().filter(|_| !was_lost) {
-        let floor = holder.find(name).await?.group.floor();
-        passed = passed.max(holder.summaries(vec![floor]).await?.remove(&floor).and_then(|event| event.at));
-    }
-    let start = passed.map_or(Start::First, Start::Time);
+async fn copy_group(name: &str, source: &Stream, target: &Stream, start: Start) -> Result<()> {
+    let found = source.find(name).await?;
     let Joined::Member(member) =
         target.shared.link.join(name.to_owned(), found.settings.clone(), start).await?
     else {
@@ -284,11 +107,16 @@ impl PartSet {
         }
         let streams = self.new_handles().ok_or_else(|| Error::closed("the stream is closed"))?;
         let parted = Parted { set: self.clone(), streams };
-        let found =
-            correct(|| parted.compare(own, joined), |index, change| parted.change(index, change)).await?;
-        (0..found.0.len())
-            .filter(|index| found.0[*index].is_some())
-            .for_each(|index| self.doubts.set(index, false));
+        let found = correct(
+            parted.compare(own).await?,
+            || parted.compare(own),
+            |found| found.corrections(joined),
+            |index, change| parted.change(index, change),
+        )
+        .await?;
+        for (index, _) in found.parts.iter().enumerate().filter(|(_, part)| part.is_some()) {
+            self.doubts.set(index, false);
+        }
         Ok(())
     }
 
@@ -301,12 +129,23 @@ impl PartSet {
             self.iter().for_each(Shared::doubt);
         }
     }
+
+    /// Whether a part ends together with one that has this time to live. One that was created again has only the rest of it.
+    pub(super) fn ends_with_others(&self, part: &Shared, ttl: Option<Ttl>) -> bool {
+        let own = part.tracker.reading().record;
+        let ends_together = |other: &Shared| {
+            let theirs = other.tracker.reading().record;
+            let deadlines = own.deadline.zip(theirs.deadline);
+            theirs.policy.ttl == ttl
+                && deadlines.is_some_and(|(own, theirs)| own.abs_diff(theirs) <= SAME_MOMENT_MS)
+        };
+        own.policy.ttl != ttl && self.iter().any(ends_together)
+    }
 }
 
 impl Shared {
     async fn store_policy(&self, policy: Policy) -> Result<()> {
-        let object = Object::new(&self.id.scope, Kind::Stream, &self.id.name, "");
-        self.engine.maintain(object, policy).await?;
+        self.tracker.maintain(policy).await?;
         self.ask().await.map(drop)
     }
 
@@ -328,14 +167,25 @@ impl Shared {
         self.ask().await?;
         set.agree(own, None).await
     }
+
+    /// To be called before a consumer joins its group again in a part that may have lost it. `incarnation` is that of its last membership.
+    #[boxed]
+    pub(in crate::stream) async fn agree_on_group(&self, group: &str, incarnation: u64) -> Result<()> {
+        let Some(set) = self.set.get().and_then(Weak::upgrade) else { return Ok(()) };
+        self.doubt();
+        // In a new incarnation, the consumer creates the group itself, and need not wait for a comparison to last.
+        let is_restored = self.engine.has_shards() && self.lineage().await?.birth() == incarnation;
+        set.agree(self.part_index(), is_restored.then_some(group)).await
+    }
 }
 
 impl Stream {
-    /// Says what is not the same in all parts, although it was set for the whole stream.
+    /// Names the settings of the whole stream that are not the same in all parts.
     #[doc(hidden)]
     #[boxed]
     pub async fn differences(&self) -> Result<Vec<String>> {
         let Some(parted) = self.parted() else { return Ok(Vec::new()) };
-        self.call("stream.info", lasting(|| parted.differences())).await
+        let differences = || async { Ok(parted.compare(0).await?.differences()) };
+        self.call("stream.info", lasting(differences)).await
     }
 }

@@ -9,6 +9,7 @@ use ponos_model::stream::record::EventId;
 use ponos_model::stream::settings::{Settings, Start};
 
 use super::Parted;
+use super::starts::{note_start, time_of};
 use crate::stream::{GroupOptions, RedriveOptions, Redriven, SeekPreview, Shared, Stream};
 
 impl Parted {
@@ -39,7 +40,16 @@ impl Parted {
         let starts = self.starts(to, behind).await?;
         // No part moves if another is missing, or does not have the place.
         self.read_all(|part| part.start(starts[part.shared.part_index()])).await?;
-        self.change_all(|part| part.seek(group, starts[part.shared.part_index()])).await.map(drop)
+        let now = self.set.link.client.engine.now();
+        let starts = &starts;
+        let seek = |part: Stream| async move {
+            let start = starts[part.shared.part_index()];
+            part.seek(group, start).await?;
+            note_start(&part, group, time_of(start, now))
+                .await
+                .map_err(|error| error.with_maybe_applied(true))
+        };
+        self.change_all(|part| seek(part.clone())).await.map(drop)
     }
 
     #[boxed]

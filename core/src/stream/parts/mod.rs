@@ -4,6 +4,7 @@
 //! Guarantees: a key is always in the same part. A call that needs a missing part fails and names it; other calls do not wait for it.
 
 mod agreement;
+mod dead_letters;
 mod deletions;
 mod directory;
 mod edit;

@@ -10,7 +10,7 @@ use ponos_model::stream::directory::Directory;
 
 use super::{DirectoryLink, Parted, reachable, refusal, unless_missing};
 use crate::handle::Handle;
-use crate::parts::{SHARD_PATIENCE, ask_all};
+use crate::parts::{SHARD_PATIENCE, SLOW_PART, ask_all};
 use crate::stream::{Shared, Stream, StreamOptions};
 
 /// What a name has turned out to be.
@@ -98,7 +98,15 @@ impl Stream {
         let parted = shared.own.parted.get_or_init(|| Parted { set, streams });
         // A scrape of the metrics has no time to wait for a shard that is down.
         let patience = if shared.is_inspected { SHARD_PATIENCE } else { shared.timeout };
-        let preparations: Vec<_> = parted.streams.iter().map(|part| prepare(part, policy)).collect();
+        if policy.ttl_ms().is_some() && shared.engine.has_shards() {
+            let reads: Vec<_> = parted.set.iter().map(Shared::ask).collect();
+            ask_all(SLOW_PART, reads).await;
+        }
+        // Naming another time to live than the stored one would begin it again.
+        let ttl_of =
+            |part: &Stream| policy.ttl.filter(|_| !parted.set.ends_with_others(&part.shared, policy.ttl));
+        let preparations: Vec<_> =
+            parted.streams.iter().map(|part| prepare(part, Policy { ttl: ttl_of(part), ..policy })).collect();
         let outcomes = reachable(ask_all(patience, preparations).await)?;
         for (index, outcome) in outcomes.iter().enumerate() {
             if outcome.is_none() {

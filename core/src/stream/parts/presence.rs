@@ -1,23 +1,30 @@
-//! The existence of the parts. They are created together, so one that is absent beside the others has lost its data.
-
-use std::sync::Weak;
+//! The existence of the parts. All are created before the first write, so one that is absent beside a used one has lost its data.
 
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
-use ponos_model::parts::Part;
-use ponos_model::policy::Policy;
-use ponos_store::object::{Kind, Object};
 
+use super::Parted;
 use super::directory::create_empty;
-use super::{PartSet, Parted};
-use crate::expiry::PolicyTracker;
 use crate::parts::{SHARD_PATIENCE, SLOW_PART, ask_all, unless_missing};
-use crate::stream::local::LocalStream;
 use crate::stream::{Shared, Stream};
 
 impl Parted {
+    /// Whether the next write probably creates the stream, on an engine that can lose one part alone.
+    pub(super) fn seems_absent(&self) -> bool {
+        !self.set.iter().any(seems_alive) && self.set.link.client.engine.has_shards()
+    }
+
+    /// Creates the parts that answer. It reports no error, because the write that follows has to fail only with its own part.
+    #[boxed]
+    pub(super) async fn create_empty_parts(&self) {
+        if self.set.verify().await.is_ok() {
+            let creations: Vec<_> = self.streams.iter().map(create_if_absent).collect();
+            ask_all(SLOW_PART, creations).await;
+        }
+    }
+
     /// A write may have begun an incarnation of the stream. It is done, so this fails only if nobody would ever see it.
     #[boxed]
     pub(super) async fn after_creation(&self) -> Result<()> {
@@ -37,10 +44,6 @@ impl Parted {
     /// the settings of one that does not exist are not kept for ever.
     #[boxed]
     pub(super) async fn begin_together(&self) -> Result<()> {
-        let seems_alive = |part: &Shared| {
-            let reading = part.tracker.reading();
-            reading.generation > 0 && !reading.record.is_due(part.engine.now())
-        };
         // A reading may be older than a `destroy`.
         if self.set.iter().any(seems_alive) && self.exists().await? {
             (0..self.streams.len()).for_each(|index| self.set.doubts.set(index, true));
@@ -71,6 +74,10 @@ impl Parted {
         let Some(lost) = found.iter().position(|exists| !exists).filter(|_| found.contains(&true)) else {
             return Ok(());
         };
+        // Otherwise the program that was creating them has died.
+        if !self.read_all(is_used).await?.contains(&true) {
+            return Ok(());
+        }
         let part = &self.streams[lost].shared;
         if part.is_inspected {
             return Err(part.explain(Error::unavailable(
@@ -98,9 +105,7 @@ impl Parted {
         }
         outcome
     }
-}
 
-impl Parted {
     /// The parts that answer and have their data, so that metrics go on for those. Without any, it is all parts.
     #[boxed]
     pub(in crate::stream) async fn without_missing_parts(&self) -> Result<Self> {
@@ -121,68 +126,17 @@ impl Parted {
     }
 }
 
-impl PartSet {
-    /// Creates the other parts of a stream of dead letters, if the part `own` is about to be created by its first letter, or else if
-    /// it exists. Otherwise they would look lost.
-    #[boxed]
-    pub(super) async fn complete_dead_letter(
-        &self,
-        name: &str,
-        own: usize,
-        is_before_letter: bool,
-    ) -> Result<()> {
-        let (client, count) = (&self.link.client, self.directory.count);
-        let engine = &client.engine;
-        if !engine.has_shards() {
-            return Ok(());
-        }
-        let neighbour = self.link.neighbour(name);
-        let id_of = |index: usize| {
-            let mut id = neighbour.id_of(Part { index, count });
-            id.codec.clone_from(&self.directory.codec);
-            id
-        };
-        let object_of = |index: usize| Object::new(&id_of(index).scope, Kind::Stream, name, "");
-        let link_if_absent = |index: usize| {
-            let id = id_of(index);
-            async move {
-                let link = engine.stream(id, Weak::<LocalStream>::new()).await?;
-                let is_absent = link.tail().await?.is_none_or(|tail| tail.has_expired(engine.now()));
-                Ok::<_, Error>(is_absent.then_some(link))
-            }
-        };
-        let create = |index: usize, policy: Policy| {
-            let (finding, object) = (link_if_absent(index), object_of(index));
-            async move {
-                let Some(link) = finding.await? else { return Ok(()) };
-                let tracker = PolicyTracker::new(object.clone(), engine.clone(), client.expiry_task.clone());
-                tracker.fill_in(policy).await?;
-                create_empty(&*link).await?;
-                client.expiry_task.visit_soon(object);
-                Ok(())
-            }
-        };
-        let completing = async {
-            if link_if_absent(own).await?.is_some() != is_before_letter {
-                return Ok(());
-            }
-            let policy = engine.policy(object_of(own)).await?.policy;
-            let creations: Vec<_> =
-                (0..count).filter(|index| *index != own).map(|index| create(index, policy)).collect();
-            ask_all(SHARD_PATIENCE, creations).await.into_iter().collect()
-        };
-        time::within(time::after(client.timeout), "creating the parts of the dead letters", completing).await
-    }
+fn seems_alive(part: &Shared) -> bool {
+    let reading = part.tracker.reading();
+    reading.generation > 0 && !reading.record.is_due(part.engine.now())
 }
 
-impl Shared {
-    /// To be called before a dead letter is written. A part that is missing does not hold it up.
-    pub(in crate::stream) async fn before_dead_letter(&self, stream: &str) -> Result<()> {
-        let Some(set) = self.set.get().and_then(Weak::upgrade).filter(|_| !stream.is_empty()) else {
-            return Ok(());
-        };
-        unless_missing(set.complete_dead_letter(stream, self.part_index(), true).await).map(drop)
-    }
+/// Whether it has had an event, or has a group.
+async fn is_used(part: &Stream) -> Result<bool> {
+    let shared = &part.shared;
+    let groups = time::within(shared.deadline(), "asking for the groups", shared.link.groups());
+    let (tail, groups) = tokio::try_join!(biased; shared.ask(), groups)?;
+    Ok(!groups.is_empty() || tail.is_some_and(|tail| tail.last.seq > 0 || tail.due.is_some()))
 }
 
 async fn part_exists(part: &Stream) -> Result<bool> {

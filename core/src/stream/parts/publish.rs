@@ -10,6 +10,7 @@ use ponos_macros::boxed;
 use ponos_model::error::{ErrorKind, Result};
 use ponos_model::parts::index_of;
 use ponos_model::stream::directory::routing_name;
+use ponos_model::stream::log::Publish;
 
 use super::{Parted, refusal};
 use crate::stream::{Message, PublishOptions, Published, Stream};
@@ -26,6 +27,9 @@ impl Parted {
         if options.if_exists && self.exists().await? {
             options.if_exists = false;
         }
+        if !options.if_exists && self.seems_absent() {
+            self.create_for(|part| part.single(topic, &payload, options.clone())).await;
+        }
         let publish = |part: Stream| {
             let (payload, options) = (payload.clone(), options.clone());
             async move { Ok(named(&part, part.publish_with(topic, payload, options).await?)) }
@@ -41,6 +45,9 @@ impl Parted {
         let home = self.home_of(messages.iter().map(|message| &message.options))?;
         if messages.iter().any(|message| message.options.if_exists) && self.exists().await? {
             messages.iter_mut().for_each(|message| message.options.if_exists = false);
+        }
+        if !messages.iter().any(|message| message.options.if_exists) && self.seems_absent() {
+            self.create_for(|part| part.batch(&messages)).await;
         }
         let publish = |part: Stream| {
             let messages = messages.clone();
@@ -83,6 +90,14 @@ impl Parted {
             }
         };
         self.in_one_part(None, 1, request).await?
+    }
+
+    /// Creates all parts for a first publish, unless its part would refuse it.
+    async fn create_for(&self, request: impl FnOnce(&Stream) -> Result<Publish>) {
+        let part = &self.streams[0];
+        if part.shared.enter().is_ok() && request(part).is_ok() {
+            self.create_empty_parts().await;
+        }
     }
 
     /// The index of the part of these events; `None` if any can take them.

@@ -11,7 +11,7 @@ use futures_util::future::join_all;
 use ponos_base::time;
 use ponos_engine::stream::{StreamId, StreamListener};
 use ponos_macros::boxed;
-use ponos_model::error::{Error, Result};
+use ponos_model::error::Result;
 use ponos_model::parts::Part;
 use ponos_model::stream::directory::{Directory, EVENTS_PER_TURN};
 
@@ -165,19 +165,6 @@ impl PartSet {
         let may_exist = |part: &&Shared| !part.is_inspected && part.local.known().last.generation > 0;
         let asked: Vec<_> = self.iter().filter(may_exist).map(Shared::ask).collect();
         join_all(asked).await.iter().any(|tail| matches!(tail, Ok(Some(_))))
-    }
-
-    /// A dead letter is written in one step with its event, and so in the scope of the part. So its stream has the same parts.
-    #[boxed]
-    pub(super) async fn establish_dead_letter(&self, name: &str) -> Result<()> {
-        let link = self.link.neighbour(name);
-        let found = link.establish(&self.directory).await?;
-        link.check(&found, &self.directory).map_err(|error| {
-            Error::invalid(format!(
-                "a dead-letter stream needs the parts and the codec of its source, so destroy it and open it with those: {}",
-                error.message()
-            ))
-        })
     }
 
     #[boxed]

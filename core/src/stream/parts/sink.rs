@@ -15,7 +15,7 @@ use ponos_model::stream::settings::{Order, Settings, Start};
 use tokio::sync::Notify;
 
 use super::deletions::Deletions;
-use super::presence::create_if_absent;
+use super::starts::{note_start, time_of};
 use super::{Parted, reachable, refusal, when_back};
 use crate::stream::acks::AckKind;
 use crate::stream::buffer::part_of_membership;
@@ -50,6 +50,13 @@ struct State {
     failure: Option<Error>,
 }
 
+/// The state of a group before a consumer joins it.
+struct Joining {
+    /// Whether each part answers.
+    is_there: Vec<bool>,
+    is_new_group: bool,
+}
+
 impl Parted {
     #[boxed]
     pub(in crate::stream) async fn sink(
@@ -67,7 +74,7 @@ impl Parted {
             return Err(no_stream_for_sink());
         }
         let began = parted.shared.engine.now();
-        let is_there = self.parts_for_joining(group).await?;
+        let Joining { is_there, is_new_group } = self.parts_for_joining(group).await?;
         let starts = match options.from {
             // The group exists. If a missing part lacks it all the same, it must not skip what is published meanwhile.
             Start::End | Start::Last(_) if options.behind.is_none() && is_there.contains(&false) => {
@@ -78,10 +85,8 @@ impl Parted {
         if !wanted.dead_letter.is_empty() {
             self.set.establish_dead_letter(&wanted.dead_letter).await?;
         }
-        let is_new = self.set.iter().all(|part| part.tracker.reading().generation == 0);
-        if is_new && !is_there.contains(&false) && parted.shared.engine.has_shards() {
-            // All at once. If the program ended between the joins below, the later parts would look lost.
-            self.change_all(create_if_absent).await?;
+        if self.seems_absent() {
+            self.create_empty_parts().await;
         }
         let prefetch =
             options.prefetch.div_ceil(starts.len()).max(options.prefetch.clamp(1, MIN_PREFETCH_EVENTS));
@@ -90,9 +95,22 @@ impl Parted {
         let sink = PartedSink::new(parted, options.max_in_flight)?;
         let (present, missing): (Vec<_>, Vec<_>) =
             self.streams.iter().partition(|part| is_there[part.shared.part_index()]);
+        let start_time = time_of(starts[0], began).filter(|_| is_new_group);
+        let join = |part: Stream, defaults: Settings| {
+            let sink = &sink;
+            let options = options_of(&part);
+            async move {
+                let settings = sink.join(&part, group, options, &defaults).await?;
+                if start_time.is_some() {
+                    note_start(&part, group, start_time).await.map_err(|error| part.shared.explain(error))?;
+                }
+                Ok::<_, Error>(settings)
+            }
+        };
         // One part decides first, so that consumers that race with different options leave the same ones in all.
-        let settings = sink.join(present[0], group, options_of(present[0]), &Settings::default()).await?;
-        let others = present[1..].iter().map(|part| sink.join(part, group, options_of(part), &settings));
+        let settings = join(present[0].clone(), Settings::default()).await?;
+        let others: Vec<_> =
+            present[1..].iter().map(|part| join((*part).clone(), settings.clone())).collect();
         join_all(others).await.into_iter().try_for_each(|joined| joined.map(drop))?;
         for part in missing {
             let joining = join_later(
@@ -110,8 +128,8 @@ impl Parted {
         Ok(sink)
     }
 
-    /// Which parts answer. A new group needs all: nothing would remember its start in a missing one.
-    async fn parts_for_joining(&self, group: &str) -> Result<Vec<bool>> {
+    /// A new group needs all parts: nothing would remember its start in a missing one.
+    async fn parts_for_joining(&self, group: &str) -> Result<Joining> {
         self.set.check_current()?;
         let find = || {
             self.each(|part| {
@@ -127,10 +145,13 @@ impl Parted {
             self.set.agree(own, Some(group)).await?;
             found = find().await;
         }
-        if found.iter().any(|group| matches!(group, Ok(None))) {
-            return found.into_iter().map(|group| group.map(|_| true)).collect();
-        }
-        Ok(reachable(found)?.iter().map(Option::is_some).collect())
+        let is_new_group = found.iter().all(|group| matches!(group, Ok(None)));
+        let is_there = if found.iter().any(|group| matches!(group, Ok(None))) {
+            found.into_iter().map(|group| group.map(|_| true)).collect::<Result<_>>()?
+        } else {
+            reachable(found)?.iter().map(Option::is_some).collect()
+        };
+        Ok(Joining { is_there, is_new_group })
     }
 }
 

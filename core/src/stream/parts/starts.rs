@@ -58,6 +58,29 @@ impl Parted {
     }
 }
 
+/// The time from which on a group wants events, if it takes this start `now`. `None` if no time says that.
+pub(super) const fn time_of(start: Start, now: u64) -> Option<u64> {
+    match start {
+        Start::End => Some(now),
+        Start::Time(time) => Some(time),
+        Start::First | Start::Behind(_) | Start::Last(_) => None,
+    }
+}
+
+/// Stores that time with the group in a part, for a sibling that loses the group.
+#[boxed]
+pub(super) async fn note_start(part: &Stream, group: &str, time: Option<u64>) -> Result<()> {
+    if !part.shared.engine.has_shards() {
+        return Ok(());
+    }
+    let found = part.find(group).await?;
+    let control = found.group.control();
+    if control.start_time() != time {
+        part.edit(group, 0, control.with_start_time(time)).await?;
+    }
+    Ok(())
+}
+
 /// Goes through the events of a part, from the newest to the oldest.
 struct BackwardWalk<'a> {
     part: &'a Stream,

@@ -157,7 +157,12 @@ impl Stream {
     }
 
     /// Checks an event that is published alone.
-    fn single(&self, topic: &str, payload: &[u8], mut options: PublishOptions) -> Result<Publish> {
+    pub(in crate::stream) fn single(
+        &self,
+        topic: &str,
+        payload: &[u8],
+        mut options: PublishOptions,
+    ) -> Result<Publish> {
         self.check(topic, payload, &options)?;
         let reply_to = options.reply_to.take().map(|address| (REPLY_TO.to_owned(), address));
         options.headers.extend(reply_to);
@@ -170,7 +175,7 @@ impl Stream {
     }
 
     /// Checks a batch.
-    fn batch(&self, messages: &[Message]) -> Result<Publish> {
+    pub(in crate::stream) fn batch(&self, messages: &[Message]) -> Result<Publish> {
         let number = messages.len();
         if number == 0 || number > PARTS {
             return Err(Error::invalid(format!("a batch has 1 to {PARTS} events, not {number}")));

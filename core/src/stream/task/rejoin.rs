@@ -93,8 +93,7 @@ impl Task {
             // The engine has lost nothing, so a missing group was deleted. What it has handled must not come again.
             Some(tail) if tail.last.generation == last_taken.generation => Start::Behind(last_taken),
             _ => {
-                self.shared.doubt();
-                self.shared.agree_with_other_parts().await?;
+                self.shared.agree_on_group(&self.group, self.membership.generation()).await?;
                 Start::First
             }
         };

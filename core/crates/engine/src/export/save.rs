@@ -62,18 +62,23 @@ async fn begin_parts<'a>(
     }
     let mut parts = Vec::new();
     for (count, directories) in by_count {
-        let (mut listings, first) = (Vec::new(), parts.len());
+        let first = parts.len();
+        let mut listings = Vec::new();
         for part in Part::all(count) {
             let source = engine.begin_export(part.scope(scope)).await.map_err(|error| part.explain(error))?;
             listings.push(source.objects());
             parts.push((part, source));
         }
         for object in &directories {
-            if let Err(error) = check_complete(object, &listings, has_shards)
-                && (object.kind != ObjectKind::Pool
-                    || was_created(engine, scope, &object.name, &parts[first..]).await?)
-            {
-                return Err(error);
+            let Some(absent) = first_absent_part(object, &listings) else { continue };
+            let siblings = &parts[first..];
+            let was_lost = match object.kind {
+                ObjectKind::Pool => was_created(engine, scope, &object.name, siblings).await?,
+                // A stream has all its parts before its first write. Without shards, a publish by SQL creates only one.
+                _ => has_shards && siblings.iter().any(|(_, part)| part.has_used_stream(&object.name)),
+            };
+            if was_lost {
+                return Err(lost_part(object, absent));
             }
         }
     }
@@ -97,22 +102,19 @@ async fn was_created(
 }
 
 /// `listings` has the objects in the scope of each part.
-fn check_complete(object: &ObjectInfo, listings: &[Vec<ObjectInfo>], has_shards: bool) -> Result<()> {
-    let has_it = |listing: &Vec<ObjectInfo>| {
-        listing.iter().any(|other| other.kind == object.kind && other.name == object.name)
-    };
-    let Some(index) = listings.iter().position(|listing| !has_it(listing)) else { return Ok(()) };
-    let (kind, contents) = match object.kind {
-        ObjectKind::Pool => ("pool", "tasks"),
-        // A stream has no parts before its first write, and a publish by SQL creates only one.
-        _ if has_shards && listings.iter().any(has_it) => ("stream", "events"),
-        _ => return Ok(()),
-    };
-    let part = Part { index, count: listings.len() };
-    Err(Error::not_found(format!(
+fn first_absent_part(object: &ObjectInfo, listings: &[Vec<ObjectInfo>]) -> Option<Part> {
+    let is_it = |other: &ObjectInfo| other.kind == object.kind && other.name == object.name;
+    let index = listings.iter().position(|listing| !listing.iter().any(is_it))?;
+    Some(Part { index, count: listings.len() })
+}
+
+fn lost_part(object: &ObjectInfo, part: Part) -> Error {
+    let (kind, contents) =
+        if object.kind == ObjectKind::Pool { ("pool", "tasks") } else { ("stream", "events") };
+    Error::not_found(format!(
         "{part} of the {kind} {} is missing: restore its shard, or open the {kind} once to go on without its {contents}",
         quoted(&object.name)
-    )))
+    ))
 }
 
 /// `None` if the object is no directory.

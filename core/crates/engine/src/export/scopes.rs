@@ -35,6 +35,11 @@ pub trait Source: Send + Sync {
     /// The head of one of its streams, as an export has it.
     fn stream_head<'a>(&'a self, name: &'a str) -> Reply<'a, Option<Bytes>>;
 
+    /// Whether it has this stream with a log, a group or delayed events. Only an engine with shards has to know.
+    fn has_used_stream(&self, _name: &str) -> bool {
+        false
+    }
+
     /// Writes all its pages.
     fn copy<'a>(&'a mut self, output: &'a mut Output<'_>) -> Reply<'a, ()>;
 

@@ -48,6 +48,11 @@ impl Source for Export {
         Box::pin(self.field(format!("s:{name}:i"), b""))
     }
 
+    fn has_used_stream(&self, name: &str) -> bool {
+        let prefix = format!("s:{name}:");
+        self.keys.iter().any(|key| key.strip_prefix(&prefix).is_some_and(|suffix| suffix != "i"))
+    }
+
     fn copy<'a>(&'a mut self, output: &'a mut Output<'_>) -> Reply<'a, ()> {
         Box::pin(async move {
             for key in &self.keys {

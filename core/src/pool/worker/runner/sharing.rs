@@ -28,6 +28,9 @@ const MAX_BATCH_WAIT: Duration = Duration::from_millis(16);
 const FIRST_WEIGHING_PAUSE: Duration = Duration::from_millis(500);
 const LONGEST_WEIGHING_PAUSE: Duration = Duration::from_secs(8);
 
+/// A worker does not end shorter turns of a rate, because each end costs a balance.
+const MIN_TURN: Duration = Duration::from_millis(100);
+
 pub(crate) struct Sharing {
     part_scheduler: Mutex<PartScheduler>,
     began: Instant,
@@ -217,7 +220,7 @@ impl Runner {
         state.share.unbalanced.get_or_insert_default().insert(limit);
     }
 
-    async fn balance(&self) -> Result<()> {
+    async fn balance(self: &Arc<Self>) -> Result<()> {
         let (Some(sharing), Some((_, parts))) = (&self.supervisor.sharing, self.pool.shared.role.as_part())
         else {
             return Ok(());
@@ -225,13 +228,28 @@ impl Runner {
         while let Some(limits) = self.take_unbalanced() {
             let weights = self.weigh(&limits).await;
             match parts.balance_together(self.index, limits, weights).await {
-                Ok(changed) => {
-                    changed.into_iter().for_each(|index| sharing.part_scheduler.lock().favour(index));
+                Ok(balanced) => {
+                    balanced
+                        .changed
+                        .into_iter()
+                        .for_each(|index| sharing.part_scheduler.lock().favour(index));
+                    balanced.turns.into_iter().for_each(|(limit, turn)| self.balance_after(turn, limit));
                 }
                 Err(error) => self.report(&error),
             }
         }
         Ok(())
+    }
+
+    /// Ends a turn that it has begun. Among many parts, each asks seldom, so a few blocked ones would leave the turn to run on.
+    fn balance_after(self: &Arc<Self>, turn: Duration, limit: Key) {
+        let runner = Arc::downgrade(self);
+        self.tasks.spawn(async move {
+            time::sleep_awake(time::awake() + turn.max(MIN_TURN)).await;
+            if let Some(runner) = runner.upgrade() {
+                runner.balance_soon(&mut runner.state.lock(), limit);
+            }
+        });
     }
 
     /// The weights that are due. A limit that blocks only briefly is never weighed.

@@ -15,7 +15,7 @@ use super::{ConsumerId, EventRef, Group, Partition, PartitionId, Waiting};
 pub struct Control {
     /// Its settings as text.
     pub settings: String,
-    /// The lines of its settings that edits have replaced.
+    /// The lines of its settings that edits have replaced, and that of its [start](Control::start_time).
     pub former: String,
     /// Whether consumers take nothing.
     pub is_paused: bool,
@@ -25,6 +25,26 @@ pub struct Control {
     pub errors: BTreeMap<u64, String>,
     /// Its encoded [`Samples`](crate::samples::Samples).
     pub samples: Bytes,
+}
+
+/// Begins the line with the start of a group. Earlier releases keep that line, and take it for a replaced setting.
+const START_LINE: &str = "start ";
+
+impl Control {
+    /// The time from which on the group wants events, if it is a group in a part and does not want all.
+    #[must_use]
+    pub fn start_time(&self) -> Option<u64> {
+        self.former.lines().find_map(|line| line.strip_prefix(START_LINE)?.parse().ok())
+    }
+
+    /// The edit that replaces [`Control::start_time`].
+    #[must_use]
+    pub fn with_start_time(&self, time: Option<u64>) -> Edit {
+        let start = time.map(|time| format!("{START_LINE}{time}"));
+        let others = self.former.lines().filter(|line| !line.starts_with(START_LINE));
+        let former = start.as_deref().into_iter().chain(others).flat_map(|line| [line, "\n"]).collect();
+        Edit::Settings { expected: self.settings.clone(), settings: self.settings.clone(), former }
+    }
 }
 
 /// A change of a group that needs no membership.

@@ -151,6 +151,19 @@ impl Survey {
         drafts.into_iter().filter_map(|draft| self.finish(&total, draft)).collect()
     }
 
+    /// The length of a turn in microseconds, if these writes begin one: a part gets a rate for which others still wait.
+    #[must_use]
+    pub fn begun_turn(&self, writes: &Writes) -> Option<u64> {
+        let turn = TotalLimit::of(&self.limit())?.turn_of_rate(self.delay, DELAYS_PER_TURN)?;
+        let begins_turn = |(index, grant): &(usize, Grant)| {
+            let ledger = |bytes: &Bytes| Ledger::decode(bytes.clone()).unwrap_or_default();
+            let after = ledger(&grant.ledger);
+            let had_none = self.parts[*index].iter().all(|part| ledger(&part.ledger).granted(RATE) == 0);
+            after.is_contended && after.granted(RATE) > 0 && had_none
+        };
+        writes.iter().any(begins_turn).then_some(turn)
+    }
+
     /// Units are issued only when all parts have the edition, so the parts of `installs` have lost theirs. Their transfers with each
     /// other are unknown. So the limit is issued afresh; until all parts answer, these get no units.
     fn after_loss(&self, total: &TotalLimit, limit: &Bytes, installs: &Writes) -> Writes {

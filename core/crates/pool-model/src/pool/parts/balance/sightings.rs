@@ -16,9 +16,9 @@ use crate::pool::wire::Wire;
 const FEW_PARTS: usize = 16;
 
 /// How many parts with units, and how many blocked parts, are read beside the caller's own.
-const PARTNERS: usize = 2;
+const PARTNER_COUNT: usize = 2;
 
-/// What a client has last read of one limit.
+/// A client's last readings of one limit.
 #[derive(Debug)]
 pub struct Sightings {
     parts: Vec<Sighting>,
@@ -99,8 +99,8 @@ impl Sightings {
     pub fn receivers(&self, writes: &Writes) -> BTreeSet<usize> {
         let mut involved = BTreeSet::new();
         for (giver, grant) in writes {
-            let (before, after) =
-                (&self.parts[*giver].ledger, Ledger::decode(grant.ledger.clone()).unwrap_or_default());
+            let before = &self.parts[*giver].ledger;
+            let after = Ledger::decode(grant.ledger.clone()).unwrap_or_default();
             if (before.edition(), before.issued) != (after.edition(), after.issued) {
                 return (0..self.parts.len()).collect();
             }
@@ -206,7 +206,7 @@ impl Sightings {
                     let Ledger { weight, since, .. } = self.parts[*index].ledger;
                     (Reverse(units[*index][sort].div_ceil(weight.max(1))), since)
                 });
-                chosen.extend(answering.into_iter().take(PARTNERS).chain(missing.into_iter().take(1)));
+                chosen.extend(answering.into_iter().take(PARTNER_COUNT).chain(missing.into_iter().take(1)));
             }
         }
         let mut blocked: Vec<_> = others().filter(|index| self.parts[*index].is_blocked()).collect();
@@ -214,7 +214,7 @@ impl Sightings {
             let can_start = limited.iter().all(|sort| *sort == WAITING || units[*index][*sort] > 0);
             (can_start, self.parts[*index].ledger.since)
         });
-        chosen.extend(blocked.into_iter().take(PARTNERS));
+        chosen.extend(blocked.into_iter().take(PARTNER_COUNT));
         chosen
     }
 }

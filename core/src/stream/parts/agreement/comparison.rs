@@ -1,0 +1,216 @@
+//! The comparison of the parts of a stream, and the corrections that follow from it. A part has no vote on a setting that it lacks.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use ponos_model::error::quoted;
+use ponos_model::parts::majority;
+use ponos_model::policy::{Policy, PolicyRecord};
+use ponos_model::stream::group::{Control, Edit, Group};
+use ponos_model::stream::settings::{Settings, Start};
+
+use crate::parts::Correction;
+
+/// Parts that are created together begin within this time of each other, and so do their times to live.
+pub(super) const SAME_MOMENT_MS: u64 = 2_000;
+
+/// A part counts as new for this long after its creation.
+const NEW_PART_MS: u64 = 5_000;
+
+/// The settings of the whole stream, as one part has them.
+pub(super) struct Controls {
+    /// When its incarnation began; 0 if it does not exist.
+    pub(super) birth: u64,
+    pub(super) record: PolicyRecord,
+    pub(super) groups: BTreeMap<String, Arc<Group>>,
+}
+
+#[derive(Clone, PartialEq)]
+pub(super) enum Change {
+    Create,
+    Limits(Policy),
+    Deadline(Option<u64>),
+    CopyGroup { name: String, source: usize, start: Start },
+    DeleteGroup(String),
+    Edit(String, Edit),
+}
+
+pub(super) struct Comparison {
+    /// `None` for a part that has not answered.
+    pub(super) parts: Vec<Option<Controls>>,
+    pub(super) now: u64,
+}
+
+/// A part that has another value than the majority.
+struct Outvoted<T> {
+    index: usize,
+    agreed: T,
+    has_none: bool,
+}
+
+impl Controls {
+    fn limits(&self) -> Option<[u64; 6]> {
+        let limits = Policy { ttl: None, ..self.record.policy };
+        (!limits.is_empty()).then(|| limits.numbers())
+    }
+
+    fn control(&self, group: &str) -> Option<&Control> {
+        self.groups.get(group).map(|group| group.control())
+    }
+}
+
+impl Comparison {
+    /// `joined` is the group that the caller is about to join.
+    pub(super) fn corrections(&self, joined: Option<&str>) -> Vec<Correction<Change>> {
+        // At the end of a time to live, the parts go one after the other.
+        let is_ending = self.existing().any(|(_, part)| part.record.is_due(self.now + SAME_MOMENT_MS));
+        if is_ending || self.existing().next().is_none() {
+            return Vec::new();
+        }
+        let absent = self.answers().filter(|(_, part)| part.birth == 0);
+        let mut corrections: Vec<_> = absent
+            .map(|(index, _)| Correction { index, change: Change::Create, is_certain: false })
+            .collect();
+        corrections.extend(self.of_policy());
+        for name in self.group_names() {
+            corrections.extend(self.of_presence(name, joined == Some(name)));
+            corrections.extend(self.of_control(name));
+        }
+        corrections
+    }
+
+    /// In words, for `doctor`.
+    pub(super) fn differences(&self) -> Vec<String> {
+        let mut differences = Vec::new();
+        if !self.outvoted(Controls::limits).is_empty() {
+            differences.push("the parts have different limits of retention".to_owned());
+        }
+        let with_deadline = self.existing().filter(|(_, part)| part.record.deadline.is_some()).count();
+        let count = self.existing().count();
+        if (1..count).contains(&with_deadline) {
+            differences.push(format!("only {with_deadline} of {count} parts have a time to live"));
+        }
+        for name in self.group_names() {
+            let controls: Vec<_> = self.existing().filter_map(|(_, part)| part.control(name)).collect();
+            let group = quoted(name);
+            let paused = controls.iter().filter(|control| control.is_paused).count();
+            if controls.len() < count {
+                differences.push(format!("the group {group} is in only {} of {count} parts", controls.len()));
+            } else if (1..count).contains(&paused) {
+                differences.push(format!("the group {group} is paused in only {paused} of {count} parts"));
+            } else if controls.iter().any(|control| control.settings != controls[0].settings) {
+                differences.push(format!("the group {group} has different settings in the parts"));
+            }
+        }
+        differences
+    }
+
+    fn answers(&self) -> impl Iterator<Item = (usize, &Controls)> {
+        self.parts.iter().enumerate().filter_map(|(index, part)| Some((index, part.as_ref()?)))
+    }
+
+    fn existing(&self) -> impl Iterator<Item = (usize, &Controls)> {
+        self.answers().filter(|(_, part)| part.birth > 0)
+    }
+
+    fn silent_count(&self) -> usize {
+        self.parts.len() - self.answers().count()
+    }
+
+    fn group_names(&self) -> BTreeSet<&str> {
+        self.existing().flat_map(|(_, part)| part.groups.keys()).map(String::as_str).collect()
+    }
+
+    fn outvoted<'a, T: Ord + Clone>(&'a self, value: impl Fn(&'a Controls) -> Option<T>) -> Vec<Outvoted<T>> {
+        let votes: Vec<_> = self.existing().filter_map(|(_, part)| value(part)).collect();
+        let outvoted = |(index, part): (usize, &'a Controls)| {
+            let own = value(part);
+            let agreed = majority(&votes, if own.is_some() { self.silent_count() } else { 0 })?;
+            (own.as_ref() != Some(&agreed)).then_some(Outvoted { index, agreed, has_none: own.is_none() })
+        };
+        self.existing().filter_map(outvoted).collect()
+    }
+
+    fn of_policy(&self) -> Vec<Correction<Change>> {
+        let deadlines: BTreeSet<_> = self.existing().filter_map(|(_, part)| part.record.deadline).collect();
+        let earliest_near =
+            |deadline: u64| deadlines.range(deadline.saturating_sub(SAME_MOMENT_MS)..).next().copied();
+        // Reversed, so that the earlier deadline wins a tie: the later one is that of a part which was created again.
+        let deadline = |part: &Controls| {
+            part.record.policy.ttl.map(|_| part.record.deadline.and_then(earliest_near).map(Reverse))
+        };
+        let limits = self.outvoted(Controls::limits).into_iter().map(|part| Correction {
+            index: part.index,
+            change: Change::Limits(Policy::from_numbers(part.agreed)),
+            is_certain: part.has_none,
+        });
+        let deadlines = self.outvoted(deadline).into_iter().map(|part| Correction {
+            index: part.index,
+            change: Change::Deadline(part.agreed.map(|Reverse(deadline)| deadline)),
+            is_certain: part.has_none,
+        });
+        limits.chain(deadlines).collect()
+    }
+
+    /// A part that was created again gets every group. Other parts lack a group because it is being created or deleted, or because
+    /// a server has started from an old snapshot. That is decided only when a consumer joins the group.
+    fn of_presence(&self, name: &str, is_joined: bool) -> Vec<Correction<Change>> {
+        let (holders, others): (Vec<_>, Vec<_>) =
+            self.existing().partition(|(_, part)| part.groups.contains_key(name));
+        let Some(&(source, oldest)) = holders.iter().min_by_key(|(_, part)| part.birth) else {
+            return Vec::new();
+        };
+        let is_new = |part: &Controls| self.now < part.birth + NEW_PART_MS;
+        let is_much_younger = |part: &Controls| part.birth > oldest.birth + SAME_MOMENT_MS;
+        let was_lost = |part: &Controls| is_much_younger(part) || (is_new(part) && part.birth > oldest.birth);
+        let votes_against = others.iter().filter(|(_, part)| !was_lost(part)).count();
+        let mut members = holders.iter().flat_map(|(_, part)| part.groups[name].members().values());
+        let is_left_over = votes_against > holders.len() + self.silent_count()
+            && !members.any(|member| member.is_alive(self.now));
+        if is_joined && is_left_over {
+            let change = Change::DeleteGroup(name.to_owned());
+            let delete = |(index, _)| Correction { index, change: change.clone(), is_certain: false };
+            return holders.into_iter().map(delete).collect();
+        }
+        let start_time = oldest.control(name).and_then(Control::start_time);
+        let copy = |(index, part): (usize, &Controls)| {
+            // All events of a part that was created again are new to the group.
+            let start = start_time.filter(|_| !is_much_younger(part)).map_or(Start::First, Start::Time);
+            let change = Change::CopyGroup { name: name.to_owned(), source, start };
+            Correction { index, change, is_certain: is_much_younger(part) && is_new(part) }
+        };
+        others.into_iter().filter(|(_, part)| is_joined || was_lost(part)).map(copy).collect()
+    }
+
+    fn of_control(&self, name: &str) -> Vec<Correction<Change>> {
+        let pauses = self.outvoted(|part| Some(part.control(name)?.is_paused));
+        let pauses = pauses
+            .into_iter()
+            .filter(|part| !part.has_none)
+            .map(|part| (part.index, Edit::Pause(part.agreed)));
+        let settings = self.outvoted(|part| Some(&part.control(name)?.settings));
+        let settings = settings.into_iter().filter_map(|part| {
+            let own = self.parts[part.index].as_ref()?.control(name)?;
+            let mut controls = self.existing().filter_map(|(_, other)| other.control(name));
+            Some((part.index, edit_towards(own, controls.find(|other| other.settings == *part.agreed)?)?))
+        });
+        let correction = |(index, edit)| Correction {
+            index,
+            change: Change::Edit(name.to_owned(), edit),
+            is_certain: false,
+        };
+        pauses.chain(settings).map(correction).collect()
+    }
+}
+
+/// `None` if no edit can give a group the settings of `model`.
+fn edit_towards(own: &Control, model: &Control) -> Option<Edit> {
+    let ours = Settings::read(&own.settings)?;
+    let theirs = Settings::read(&model.settings)?;
+    (ours.topics == theirs.topics && ours.order == theirs.order).then(|| Edit::Settings {
+        expected: own.settings.clone(),
+        settings: model.settings.clone(),
+        former: model.former.clone(),
+    })
+}
