@@ -224,8 +224,10 @@ func (d *dialogue[V]) payload() ([]byte, error) {
 	return nil, errNotCarried
 }
 
+// Name is that of the program's codec.
 func (c throughOwn[V]) Name() string { return c.own.name }
 
+// Encode passes the value through the program's codec, or stores plain JSON if that cannot take it.
 func (c throughOwn[V]) Encode(value V) ([]byte, error) {
 	text, err := c.plain.Encode(value)
 	if err != nil {
@@ -244,6 +246,7 @@ func (c throughOwn[V]) Encode(value V) ([]byte, error) {
 	return data, nil
 }
 
+// Decode reads both forms.
 func (c throughOwn[V]) Decode(data []byte) (V, error) { return c.read("read_coded", data) }
 
 func (c throughOwn[V]) read(goal string, data []byte) (V, error) {

@@ -28,7 +28,10 @@ var knownSentinels = []error{
 var incompleteErrors sync.Map
 
 // matcher is an error with a rule of its own for [errors.Is].
-type matcher interface{ Is(error) bool }
+type matcher interface {
+	// Is reports whether the error counts as the target.
+	Is(target error) bool
+}
 
 // storedError stands for the error of a function in an earlier run. Go cannot find a type by its name, so this compares names
 // with those that [errors.Is] and [errors.As] ask for. error_detail of bindings-core prunes its JSON.

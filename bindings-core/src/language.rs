@@ -146,7 +146,8 @@ impl Language {
             rest = &rest[piece.len()..];
             let unquoted = piece.trim_matches('"');
             match kind {
-                Piece::Word if is_option(piece, rest) => {
+                // A parameter of a URL may have the name of an option.
+                Piece::Word if is_option(piece, rest) && !told.ends_with(['?', '&']) => {
                     told.push_str(&self.option(piece));
                     let ms = rest.strip_prefix(" in ms");
                     in_ms = TIMES.contains(&piece) && (ms.is_some() || rest.starts_with("=\""));
@@ -276,6 +277,7 @@ mod tests {
     fn what_names_no_option_is_as_it_was() {
         for message in [
             "raise it with ?max_value= in the url, or store less",
+            "open memory://?replay=check&lease=5",
             "the key is present, from the start, in order, with a delay",
             "the event 1700000000000-7 is gone; 64 bytes, 5 shards, \"an open \\\" quote 5 ms",
             "é 1.2.3.4 ☃",

@@ -168,7 +168,7 @@ impl Handlers {
     pub(super) fn check_all_are_workflows(&self) -> Result<()> {
         match self.kinds.keys().find(|kind| !self.is_workflow(kind)) {
             Some(kind) => Err(Error::invalid(format!(
-                "with replay=check a worker runs only workflows: declare the kind {kind:?} as one, or leave it out"
+                "with ?replay=check in the url a worker runs only workflows: declare the kind {kind:?} as one, or leave it out"
             ))),
             None => Ok(()),
         }

@@ -98,6 +98,9 @@ func read(given json.RawMessage, kind reflect.Type) reflect.Value {
 	made := reflect.New(kind)
 	switch {
 	case json.Unmarshal(given, &of) == nil && of.Do != "":
+		if own := of.Do + " of " + kind.Name(); options[own] != nil {
+			of.Do = own
+		}
 		return of.run()[0]
 	case of.Object != "":
 		found, _ := objects.Load(of.Object)

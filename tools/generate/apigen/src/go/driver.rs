@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::process::Command;
 
-use super::options::{function_name, is_bound, taken_by};
+use super::options::{function_name, is_bound, own_name, taken_by};
 use super::written;
 use crate::drivers;
 use crate::format::through;
@@ -18,6 +18,16 @@ pub(crate) fn driver(surface: &Surface) -> Result<String, String> {
     let fields = fields.filter(|field| !field.kind.is_one("Start"));
     let mut functions: BTreeMap<String, String> =
         fields.map(|field| function(surface, field, &function_name(surface, &field.name))).collect();
+    for (set, options) in &surface.options {
+        let Some(option_type) = taken_by(surface, set) else { continue };
+        for field in surface.each(&options.fields) {
+            let own = own_name(surface, field);
+            if own != function_name(surface, &field.name) {
+                let (option, made) = function(surface, field, &own);
+                functions.insert(format!("{option} of {option_type}"), made);
+            }
+        }
+    }
     for when in surface.objects.iter().flat_map(|object| &object.conditions) {
         let fields = surface.options(when).iter();
         functions.extend(

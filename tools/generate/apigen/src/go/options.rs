@@ -156,7 +156,7 @@ pub(crate) fn function_name(surface: &Surface, option: &str) -> String {
 }
 
 /// The same, for a field that may have a function of its own: the result type of a released function cannot change.
-fn own_name(surface: &Surface, field: &Field) -> String {
+pub(super) fn own_name(surface: &Surface, field: &Field) -> String {
     let set = surface.options.iter().find(|(_, set)| set.fields.iter().any(|own| std::ptr::eq(own, field)));
     let own = set.and_then(|(set, _)| surface.marks(&format!("{set}.{}", field.name)).get("go_own_name"));
     own.map_or_else(|| function_name(surface, &field.name), str::to_owned)
