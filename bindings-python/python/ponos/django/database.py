@@ -6,7 +6,7 @@ import asyncio
 import threading
 from collections.abc import Callable, Mapping
 from typing import Any
-from urllib.parse import quote, urlencode
+from urllib.parse import parse_qsl, quote, urlencode, urlsplit
 from weakref import WeakValueDictionary
 
 from asgiref.sync import AsyncToSync
@@ -49,6 +49,14 @@ def url_of(alias: str, parameters: Mapping[str, str]) -> str:
         escaped = role.replace("\\", "\\\\").replace(" ", "\\ ")
         keywords["options"] = f"{keywords.get('options', '')} -c role={escaped}".strip()
     return f"postgres://?{urlencode({**keywords, **parameters}, quote_via=quote)}"
+
+
+def is_url_of(alias: str, url: str) -> bool:
+    """Whether a URL names the server and the database that the settings have now."""
+    own, other = (dict(parse_qsl(urlsplit(each).query)) for each in (url_of(alias, {}), url))
+    return url.startswith("postgres://?") and all(
+        own.get(key) == other.get(key) for key in _KEYWORDS.values()
+    )
 
 
 def close_before_maintenance(close: Callable[[], None]) -> None:

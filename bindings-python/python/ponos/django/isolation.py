@@ -11,7 +11,7 @@ from django.db.backends.base.creation import TEST_DATABASE_PREFIX
 from .. import App, sync, write_hook
 from ..values.declared import warn_once
 from ..values.hints import cached
-from .database import url_of
+from .database import is_url_of
 
 CURE = "use a TransactionTestCase with the option database, or give your test settings the url memory://"
 
@@ -41,7 +41,7 @@ def is_test_store(app: App[Any], database: str | None) -> bool:
     """Any other url may be that of production. Django makes a test database only if a test asks for it."""
     if app.url.startswith("memory:"):
         return True
-    if database is None or not app.url.startswith(url_of(database, {})):
+    if database is None or not is_url_of(database, app.url):
         return False
     settings = connections[database].settings_dict
     return str(settings["NAME"]).startswith(settings["TEST"]["NAME"] or TEST_DATABASE_PREFIX)
