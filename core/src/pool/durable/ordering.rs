@@ -52,7 +52,9 @@ impl<'a> OpenCall<'a> {
 
     /// When it began, by the engine's clock.
     pub(super) fn began(&self) -> u64 {
-        self.job.engine_time().saturating_sub(time::whole_ms(time::since(self.state.began)))
+        // In this order, a thread that is interrupted between the readings does not date it before an earlier call.
+        let open_ms = time::whole_ms(time::since(self.state.began));
+        self.job.engine_time().saturating_sub(open_ms)
     }
 
     /// It stays open until it is [resumed](Self::resume).
