@@ -173,7 +173,8 @@ function inSpan<R>(
     "messaging.destination.name": name,
     ...options.attributes,
   };
-  const [spanName, all] = [`${operation} ${title}`, { ...options, attributes }];
+  const spanName = `${operation} ${title}`;
+  const all = { ...options, attributes };
   return outcome ? untilOutcome(spanName, all, work, outcome) : recorded(spanName, all, () => work());
 }
 

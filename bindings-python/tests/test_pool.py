@@ -333,7 +333,7 @@ def test_the_test_clock_does_not_leak_into_a_later_test(run, url):
         async with ponos.open(f"{url}&clock=test") as client:
             await (await client.pool("p")).enqueue("remind", b"", delay=60)
             await client.advance(600)
-        async with ponos.open("memory://") as client:
+        async with ponos.open(url.replace("test-", "later-test-")) as client:
             pool = await client.pool("p")
             async with pool.work({"remind": lambda _: None}):
                 soon = datetime.now(UTC) + timedelta(minutes=5)

@@ -48,6 +48,13 @@ async fn a_task_costs_a_few_commands_and_little_memory() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&patient(&server.url())).await?;
     let pool = client.pool_with("p", PoolOptions::default().slots(64)).await?;
+    // The library of functions is loaded after some calls, once for the whole server.
+    let other = client.pool("other").await?;
+    let has_library = async || {
+        other.enqueue("work", "").await?;
+        Ok::<_, ponos::Error>(server.info("memory", "number_of_libraries") > 0.0)
+    };
+    until("the library is loaded", has_library).await?;
     let (memory, asked) = (server.info("memory", "used_memory"), Spent::now(&server));
     ask(&pool, TASKS, false).await?;
     let memory = (server.info("memory", "used_memory") - memory) / TASKS as f64;

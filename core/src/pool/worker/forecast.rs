@@ -1,4 +1,4 @@
-//! What the pool will make of the end of a handler. Spans, signals and logs ask this, so that they report the stored outcome.
+//! Prediction of the outcome that the pool will store when a handler ends. Spans, signals and logs use it, so that they report the same.
 
 use std::time::Duration;
 

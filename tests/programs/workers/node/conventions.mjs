@@ -19,7 +19,7 @@ async function work(job, { signal }) {
   if (job.payload === "fail") throw new RangeError("no answer");
   if (job.payload === "sleep") await job.sleep("nap", 3_600_000);
   if (job.payload === "steps") {
-    await job.once("reserve", () => 1);
+    await job.once("reserve", () => "reserved");
     await job.once("charge", () => Promise.reject(new Error("declined"))).catch(nothing);
   }
   if (job.payload === "give up") job.giveUp("no stock");

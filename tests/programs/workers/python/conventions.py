@@ -26,9 +26,9 @@ async def work(job: ponos.Job[str]) -> None:
     if job.payload == "sleep":
         await job.sleep("nap", 3_600)
     if job.payload == "steps":
-        await job.once("reserve", lambda: 1)
+        await job.once("reserve", lambda: "reserved")
         with suppress(ZeroDivisionError):
-            await job.once("charge", lambda: 1 // 0)
+            await job.once("charge", lambda: str(1 // 0))
     if job.payload == "give up":
         job.give_up("no stock")
     if job.payload == "hang":
