@@ -21,6 +21,7 @@ pytestmark = pytest.mark.tier("ci")
 GRAFANA = ROOT / "examples/monitoring/grafana.json"
 MANUAL = (ROOT / "docs/monitoring.md").read_text()
 ODD_KIND = 'a "kind"} \\ ü'
+DELETE_KEYS = "for _, key in ipairs(redis.call('KEYS', ARGV[1])) do redis.call('DEL', key) end"
 
 APP = """
 import os, ponos
@@ -35,7 +36,7 @@ def send(job):
 
 @pytest.fixture
 def prometheus(redis, tmp_path):
-    """An incident: a dead task, a kind without a worker, a paused tenant, and a group without a consumer."""
+    """An incident: a dead task, a kind without a worker, a paused tenant, a group without a consumer, and a lost part."""
     ports = {job: free_port() for job in ("ponos", "worker", "program", "ring")}
     (tmp_path / "tasks.py").write_text(APP)
     with ExitStack() as stack:
@@ -48,6 +49,8 @@ def prometheus(redis, tmp_path):
         orders.sink("billing").close()
         orders.publish("placed", "7")
         client.map("prices", codec=ponos.text).set("tea", "3")
+        client.pool("reports", parts=2).close()
+        run(find_program("redis-cli"), "-u", redis.url, "EVAL", DELETE_KEYS, "0", "ponos:{reports#0of2*")
         client.serve_metrics(str(ports["program"]))
         stack.enter_context(ponos.sync.join_ring("ring://127.0.0.1:0")).serve_metrics(str(ports["ring"]))
         for job, words in [("ponos", "metrics --tenants --listen"), ("worker", "worker tasks:app --metrics")]:
@@ -80,6 +83,7 @@ def test_an_incident_raises_alerts_and_the_commands_of_the_manual_cure_it(promet
     prometheus.until('ponos_task_run_errors_total{job="worker",kind="send"} == 1')
     prometheus.until('count(ALERTS{alertname=~"PonosDeadTasks|PonosGroupBehind|PonosPauseForgotten"}) == 3')
     prometheus.until(f'ALERTS{{alertname="PonosNoWorker",kind={json.dumps(ODD_KIND)}}}')
+    prometheus.until('ALERTS{alertname="PonosPartMissing",pool="reports"}')
     prometheus.until('absent(ALERTS{alertname=~"PonosDisconnected|PonosRingStuck"})')
 
     (tmp_path / "mended").touch()
