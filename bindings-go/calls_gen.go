@@ -1970,8 +1970,9 @@ func (r *Ring) DeclareLost(ctx context.Context, peers []string) error {
 }
 
 // Leave leaves the ring: first, other peers get all that only this one has, so nothing is lost. The last peer of a ring
-// takes the data with it; with "lost=silent", it waits for members that may only be cut off. The peer takes calls until
-// the others have its keys. Then new reads and writes fail, and it waits for those in flight.
+// takes the data with it, or keeps it in its DataDir; any other empties that. With "lost=silent", the last peer waits
+// for members that may only be cut off. The peer takes calls until the others have its keys. Then new reads and writes
+// fail, and it waits for those in flight.
 //
 // Errors: [ErrClosed] if it has left already; [ErrTimeout] after 25 seconds without progress, or after "leave_timeout"
 // of the URL: the peer has ended then, as if it had died.
@@ -1981,13 +1982,14 @@ func (r *Ring) Leave(ctx context.Context) error {
 	return tell(ctx, r.handle, "ring.leave")
 }
 
-// Quit leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged.
+// Quit leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged. A peer
+// with a DataDir stays a member instead: it waits for its calls in flight, and ends.
 func (r *Ring) Quit(ctx context.Context) error {
 	return tell(cleanupContext(ctx), r.handle, "ring.quit")
 }
 
-// Close ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A second
-// call does nothing.
+// Close ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds, or after
+// ten minutes if they have a DataDir. A second call does nothing.
 // The error is always nil.
 func (r *Ring) Close() error { return tell(context.Background(), r.handle, "ring.close") }
 

@@ -290,6 +290,9 @@ type JoinOptions struct {
 	// StartWhenDown: a client starts although it finds no ring within two seconds. It keeps looking, and until then its
 	// calls fail, or limiters answer as their "when_down" says.
 	StartWhenDown bool
+	// DataDir: a folder in which the peer also keeps its keys. A write is acknowledged when it is flushed, so the ring
+	// survives the end of all peers. Each peer needs its own. A client has no use for it.
+	DataDir string
 }
 
 func (o JoinOptions) record() *record {
@@ -300,6 +303,7 @@ func (o JoinOptions) record() *record {
 	given.add("old_secret", unless(o.OldSecret, ""))
 	given.add("registry_password", unless(o.RegistryPassword, ""))
 	given.add("start_when_down", unless(o.StartWhenDown, false))
+	given.add("data_dir", unless(o.DataDir, ""))
 	return given
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "ed2ba3aa91cffbab"
+var schema = "d63c9693e5ebb937"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -1679,7 +1679,7 @@ type RingStatus struct {
 	// Protocol: the version of the protocol that all members speak. It rises when the last peer was upgraded.
 	Protocol uint64
 	// Began: when the first peer of the ring was started, in milliseconds since 1970. If that changes, all peers had
-	// stopped, and the data is gone.
+	// stopped without a DataDir, and the data is gone.
 	Began uint64
 }
 

@@ -12,7 +12,7 @@
 # (kill -9) in the middle of its work and another takes its place, Rust has the board. Without --url a redis-server of
 # our own runs for as long as the demo does. Fails unless the totals are exactly those of the file.
 # With --ring it is the other demo: four peers in four languages write the same flights to a ring, without a server.
-# The fourth joins late, and each is killed and started again. Fails if a flight is missing whose write was acknowledged.
+# The fourth joins late. All are killed at once and start again from their disks, and then each in turn. Fails if a flight is missing whose write was acknowledged.
 # They share a rate limiter, count long delays by a command with state, and publish the counts. Fails unless the board of each is exact.
 # With --pool the flights are counted by the tasks of a worker pool, in one language after the other: on --url, or without it
 # embedded and then on a redis-server of our own. Fails unless the totals are those of the file.
@@ -32,7 +32,7 @@ example=departures
 
 # What runs, by name: none of it outlives us.
 declare -A running=()
-# The folder of our own SQLite files, if there are any.
+# The folder of our own SQLite files or disks of peers, if there are any.
 scratch=
 
 finish() {
@@ -233,20 +233,31 @@ all_languages() {
     ended feed 20
 }
 
+# run_peer NUMBER LIFE: starts a peer in its language, behind the last flight that it has written in an earlier life.
+run_peer() {
+    local at=$1 name=${languages[$1]}-$2 after
+    : >"$logs/$name"
+    after=$(awk '$1 == "wrote" { last = $2 } END { print last + 0 }' "$logs/${languages[at]}"-[0-9])
+    program "${languages[at]}" --data "$data" --disk "$scratch/$at" --peer "$at" --after "$after" >"$logs/$name" 2>&1 &
+    running[$name]=$!
+}
+
 ring() {
-    local at name after
-    for at in 0 1 2; do
-        program "${languages[at]}" --data "$data" --peer "$at" >"$logs/${languages[at]}-1" 2>&1 &
-        running[${languages[at]}-1]=$!
-    done
-    for at in 0 1 2; do joined "${languages[at]}-1"; done
-    start "${languages[3]}-1" "${languages[3]}" --peer 3
-    # A peer says that it has joined when it has its data: so no write is ever only on peers that are killed.
+    local at
+    scratch=$(mktemp -d target/demo/disks-XXXXXX)
+    for at in 0 1 2; do run_peer "$at" 0; done
+    for at in 0 1 2; do joined "${languages[at]}-0"; done
+    run_peer 3 0
+    joined "${languages[3]}-0"
+    # They are stopped first, so that none notices the end of another.
+    for at in "${!languages[@]}"; do kill -STOP "${running[${languages[at]}-0]}"; done
+    for at in "${!languages[@]}"; do kill_at_work "${languages[at]}-0"; done
+    for at in "${!languages[@]}"; do run_peer "$at" 1; done
+    for at in "${!languages[@]}"; do joined "${languages[at]}-1"; done
     for at in "${!languages[@]}"; do
-        name=${languages[at]}-1
-        kill_at_work "$name"
-        after=$(awk '$1 == "wrote" { last = $2 } END { print last + 0 }' "$logs/$name")
-        start "${languages[at]}-2" "${languages[at]}" --peer "$at" --after "$after"
+        kill_at_work "${languages[at]}-1"
+        run_peer "$at" 2
+        joined "${languages[at]}-2"
     done
 }
 
@@ -311,7 +322,7 @@ pool:rust | pool:python | pool:node | pool:go | pool:all)
     ;;
 *:all)
     for each in "${languages[@]}"; do prepare "$each"; done
-    rm -f "$logs"/*-[12]
+    rm -f "$logs"/*-[012]
     if [ "$example" = ring ]; then ring; else all_languages "$@"; fi
     last_words
     ;;

@@ -3573,6 +3573,7 @@ impl Options for api::JoinOptions {
         ("old_secret", None),
         ("registry_password", None),
         ("start_when_down", None),
+        ("data_dir", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3583,6 +3584,7 @@ impl Options for api::JoinOptions {
             old_secret: args.option("old_secret")?,
             registry_password: args.option("registry_password")?,
             start_when_down: args.option("start_when_down")?,
+            data_dir: args.option("data_dir")?,
         })
     }
 }

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "ed2ba3aa91cffbab";
+pub(crate) const SCHEMA: &str = "d63c9693e5ebb937";
 
 /// The options whose names in Go are more than a change of case.
 pub(crate) const GO_NAMES: &[(&str, &str)] = &[
@@ -73,6 +73,7 @@ pub(crate) const NAMES: &[&str] = &[
     "cost",
     "cron",
     "cursor",
+    "data_dir",
     "dead_letter",
     "declared_by",
     "dedup_id",

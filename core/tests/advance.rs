@@ -173,3 +173,21 @@ async fn the_clock_waits_for_a_handler_that_works_before_it_sleeps() -> Result<(
     client.advance(HOUR * 2).await?;
     soon("the result", task.result()).await.map(drop)
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "make ci-long: it is slow"]
+async fn the_keys_of_a_ring_expire() -> Result<()> {
+    if ran_in_own_process() {
+        return Ok(());
+    }
+    let client = Ponos::open(test_clock_url()).await?;
+    let store = ponos::ring::Ring::join("ring://127.0.0.1:0").await?.store("s")?;
+    let mut options = ponos::ring::WriteOptions::default();
+    options.ttl = Some(24 * HOUR);
+    store.set_with("k", "v", options).await?;
+    soon("the clock has moved", client.advance(23 * HOUR)).await?;
+    assert!(store.get("k").await?.is_some());
+    soon("the clock has moved", client.advance(2 * HOUR)).await?;
+    assert_eq!(store.get("k").await?, None);
+    Ok(())
+}

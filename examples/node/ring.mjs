@@ -5,7 +5,7 @@
 // A rate limiter paces all peers together. A command with state counts the long delays of each airport, and each new count is published.
 // Every peer keeps a board of them from its subscription, and that has to agree with the file too.
 //
-//   ring.mjs --peer 0|1|2|3 [--after FLIGHT] [--data DIR]
+//   ring.mjs --peer 0|1|2|3 [--after FLIGHT] [--data DIR] [--disk DIR]
 import { readFileSync } from "node:fs";
 import { join as path } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -62,8 +62,8 @@ async function follow(news, delays, wanted) {
 }
 
 /** Writes the flights of this peer, and compares the ring with the file. */
-async function run(number, after, rows) {
-  const ring = await joinRing(`ring://${PEERS[number]}/departures?peers=${PEERS}`);
+async function run(number, after, dataDir, rows) {
+  const ring = await joinRing(`ring://${PEERS[number]}/departures?peers=${PEERS}`, { dataDir });
   const delays = await ring.store("delays", { codec: json() });
   await delays.define({ count: countDelay });
   while (!(await ring.status()).ready) await sleep(20);
@@ -86,9 +86,7 @@ async function run(number, after, rows) {
   }
   await board;
   await done.set(String(number), "yes");
-  for (const peer of PEERS.keys()) {
-    while ((await done.get(String(peer))) !== "yes") await sleep(100); // that peer still writes
-  }
+  while ((await done.count()) < PEERS.length) await sleep(100); // another peer still writes
   const kept = [];
   for await (const entry of flights) kept.push({ origin: entry.value });
   const counted = await stored(delays);
@@ -106,6 +104,7 @@ const { values } = parseArgs({
     peer: { type: "string" },
     after: { type: "string", default: "0" },
     data: { type: "string", default: "examples/data" },
+    disk: { type: "string" },
   },
 });
-await run(Number(values.peer), Number(values.after), readFlights(values.data));
+await run(Number(values.peer), Number(values.after), values.disk, readFlights(values.data));

@@ -5,7 +5,7 @@ repeats a write that the ring has lost. At the end each peer counts the flights 
 A rate limiter paces all peers together. A command with state counts the long delays of each airport, and each new count is published.
 Every peer keeps a board of them from its subscription, and that has to agree with the file too.
 
-    ring.py --peer 0|1|2|3 [--after FLIGHT] [--data DIR]
+    ring.py --peer 0|1|2|3 [--after FLIGHT] [--data DIR] [--disk DIR]
 """
 
 import argparse
@@ -53,10 +53,10 @@ async def follow(news: ponos.PubSub[Any], delays: ponos.Store[Any], wanted: Coun
                     board = await stored(delays)
 
 
-async def run(number: int, after: int, rows: list[tuple[str, int]]) -> None:
+async def run(number: int, after: int, disk: Path | None, rows: list[tuple[str, int]]) -> None:
     """Writes the flights of this peer, and compares the ring with the file."""
     url = f"ring://{PEERS[number]}/departures?peers={','.join(PEERS)}"
-    async with ponos.join_ring(url) as ring:
+    async with ponos.join_ring(url, data_dir=disk) as ring:
         delays = await ring.store("delays", codec=ponos.json)
         await delays.define({"count": count_delay})
         while not (await ring.status()).ready:
@@ -78,9 +78,8 @@ async def run(number: int, after: int, rows: list[tuple[str, int]]) -> None:
                 print(f"wrote {flight}", flush=True)
         await board
         await done.set(str(number), "yes")
-        for peer in range(len(PEERS)):
-            while await done.get(str(peer)) is None:
-                await asyncio.sleep(0.1)  # that peer still writes
+        while await done.count() < len(PEERS):
+            await asyncio.sleep(0.1)  # another peer still writes
         totals = Counter([entry.value async for entry in flights])
         counted = await stored(delays)
         await ring.leave()
@@ -94,7 +93,8 @@ parser = argparse.ArgumentParser()
 parser.add_argument("--peer", type=int, choices=range(len(PEERS)), required=True)
 parser.add_argument("--after", type=int, default=0)
 parser.add_argument("--data", type=Path, default=Path("examples/data"))
+parser.add_argument("--disk", type=Path, help="where this peer keeps its keys")
 arguments = parser.parse_args()
 with open(arguments.data / "flights-2001q1.csv", newline="") as file:
     rows = [(row["origin"], int(row["delay_min"])) for row in csv.DictReader(file)]
-asyncio.run(run(arguments.peer, arguments.after, rows))
+asyncio.run(run(arguments.peer, arguments.after, arguments.disk, rows))

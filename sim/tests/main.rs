@@ -13,6 +13,7 @@ mod pool_parts;
 mod reports;
 mod right_server;
 mod ring;
+mod ring_disks;
 mod ring_promises;
 mod same_answers;
 mod seeds;

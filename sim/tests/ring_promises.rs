@@ -211,6 +211,11 @@ fn all_peers_may_stop_in_one_order_and_come_back_with_their_memories_in_any_othe
     }
 }
 
+/// As a ring that has a member of 0.4.0.
+fn by_wall_clocks(case: Case) -> Case {
+    Case { follows_wall: true, ..case }
+}
+
 /// What a peer with a wrong clock writes without asking others has wrong versions.
 const TRUE_VERSIONS: &str = "clock skew is bounded";
 /// If it is heard, its values also expire at the wrong time, which a read cannot tell from a lost write.
@@ -224,7 +229,7 @@ fn a_peer_whose_clock_is_behind_holds_up_no_leave_and_comes_back_with_its_memory
         (THEN + 12_000, Fault::Leave(2, 1_000)),
         (set, Fault::Clock(1, 0)),
     ];
-    let report = play_without(&case(5, 0, 3, &faults), NEED_CLOCKS);
+    let report = play_without(&by_wall_clocks(case(5, 0, 3, &faults)), NEED_CLOCKS);
     assert!(report.history.probes.ignored > 100);
     assert_eq!(report.history.reached.get("left"), Some(&1));
     assert!(report.history.probes.left < set, "it has left at {}", report.history.probes.left);
@@ -237,7 +242,7 @@ fn a_peer_whose_clock_has_jumped_ahead_once_joins_again() {
     for jump in [120_000, 86_400_000] {
         let faults = [(THEN, Fault::Clock(1, jump)), (THEN + 2_000, Fault::Clock(1, 0))];
         let jumps = Case { keeps: false, active: THEN + 80_000, ..case(4, 0, 3, &faults) };
-        let report = play_without(&jumps, &[TRUE_VERSIONS]);
+        let report = play_without(&by_wall_clocks(jumps), &[TRUE_VERSIONS]);
         assert!(report.history.probes.ignored > 10);
         assert_eq!(report.history.reached.get("over"), Some(&1));
         assert_eq!(failed(&report, &[0, 1, 2, 3], THEN + 55_000..THEN + 75_000), 0);
@@ -248,7 +253,7 @@ fn a_peer_whose_clock_has_jumped_ahead_once_joins_again() {
 fn a_peer_whose_clock_has_jumped_ahead_keeps_what_only_it_has() {
     let faults = [(THEN, Fault::Clock(1, 70_000)), (THEN + 1_000, Fault::Clock(1, 0))];
     let jumps = Case { active: THEN + 100_000, ..case(3, 0, 1, &faults) };
-    let report = play_without(&jumps, &[TRUE_VERSIONS]);
+    let report = play_without(&by_wall_clocks(jumps), &[TRUE_VERSIONS]);
     // Nobody answers its heartbeats, so it waits for both others.
     assert_eq!((report.history.probes.awaited, report.history.reached.get("over")), (2, None));
 }
@@ -256,7 +261,7 @@ fn a_peer_whose_clock_has_jumped_ahead_keeps_what_only_it_has() {
 #[test]
 fn a_ring_goes_on_when_all_its_clocks_are_set_back() {
     let faults = [0, 1, 2].map(|seat| (THEN, Fault::Clock(seat, -3_600_000)));
-    let report = play_without(&case(3, 0, 3, &faults), NEED_CLOCKS);
+    let report = play_without(&by_wall_clocks(case(3, 0, 3, &faults)), NEED_CLOCKS);
     assert_eq!(failed(&report, &[0, 1, 2], THEN..THEN + 55_000), 0);
 }
 

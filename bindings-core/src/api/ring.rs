@@ -9,7 +9,7 @@ use ponos::ring::{Condition, Level, Owners, RingEvent, RingStatus, Version};
 use ponos::{Bytes, Error, Result, Shape};
 
 use super::{DashboardOptions, IncrOptions, Multistore, Worker};
-use crate::args::{Needed, Sum, Value};
+use crate::args::{File, Needed, Sum, Value};
 use crate::hosted::HostedWorker;
 
 /// Makes this process a peer of a ring. "ring://127.0.0.1:7400/name" says where the peer listens, and the name of the ring. Give all
@@ -69,6 +69,9 @@ pub struct JoinOptions {
     /// A client starts although it finds no ring within two seconds. It keeps looking, and until then its calls fail, or limiters answer as
     /// their "when_down" says.
     pub start_when_down: bool,
+    /// A folder in which the peer also keeps its keys. A write is acknowledged when it is flushed, so the ring survives the end of all peers.
+    /// Each peer needs its own. A client has no use for it.
+    pub data_dir: Option<File>,
 }
 
 impl JoinOptions {
@@ -78,6 +81,7 @@ impl JoinOptions {
         (options.old_secret, options.registry_password) = (self.old_secret, self.registry_password);
         options.callers = crate::blocking::callers();
         options.start_when_down = self.start_when_down;
+        options.data_dir = self.data_dir.map(Into::into);
         options
     }
 }
@@ -400,7 +404,7 @@ impl Ring {
     }
 
     /// Leaves the ring: first, other peers get all that only this one has, so nothing is lost. The last peer of a ring takes the data with
-    /// it; with "lost=silent", it waits for members that may only be cut off.
+    /// it, or keeps it in its `data_dir`; any other empties that. With "lost=silent", the last peer waits for members that may only be cut off.
     /// The peer takes calls until the others have its keys. Then new reads and writes fail, and it waits for those in flight.
     ///
     /// *Errors*: `Closed` if it has left already; `Timeout` after 25 seconds without progress, or after "leave_timeout" of the URL: the peer has ended then,
@@ -410,13 +414,15 @@ impl Ring {
         self.0.leave().await
     }
 
-    /// Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged.
+    /// Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged. A peer with a `data_dir` stays a
+    /// member instead: it waits for its calls in flight, and ends.
     pub async fn quit(self) -> Result<()> {
         self.0.quit().await;
         Ok(())
     }
 
-    /// Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A second call does nothing.
+    /// Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds, or after ten minutes if they
+    /// have a `data_dir`. A second call does nothing.
     pub async fn close(self) -> Result<()> {
         self.0.close().await;
         Ok(())

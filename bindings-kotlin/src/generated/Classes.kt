@@ -123,6 +123,9 @@ public object Ponos {
      * @param registryPassword The password of "registry_user" in etcd or ZooKeeper.
      * @param startWhenDown A client starts although it finds no ring within two seconds. It keeps looking,
      * and until then its calls fail, or limiters answer as their "when_down" says.
+     * @param dataDir A folder in which the peer also keeps its keys. A write is acknowledged when it is
+     * flushed, so the ring survives the end of all peers. Each peer needs its own. A client has no use for
+     * it.
      */
     public suspend fun joinRing(
         url: String,
@@ -132,6 +135,7 @@ public object Ponos {
         oldSecret: String? = null,
         registryPassword: String? = null,
         startWhenDown: Boolean = false,
+        dataDir: Path? = null,
     ): Ring {
         val options = listOf<Any?>(
             peers,
@@ -140,6 +144,7 @@ public object Ponos {
             oldSecret,
             registryPassword,
             startWhenDown,
+            dataDir?.toString(),
         )
         return Ring(keptUntilClosed(library.call("join_ring", url, options).asHandle()))
     }
@@ -165,6 +170,9 @@ public object Ponos {
      * @param registryPassword The password of "registry_user" in etcd or ZooKeeper.
      * @param startWhenDown A client starts although it finds no ring within two seconds. It keeps looking,
      * and until then its calls fail, or limiters answer as their "when_down" says.
+     * @param dataDir A folder in which the peer also keeps its keys. A write is acknowledged when it is
+     * flushed, so the ring survives the end of all peers. Each peer needs its own. A client has no use for
+     * it.
      */
     public suspend fun connectRing(
         url: String,
@@ -174,6 +182,7 @@ public object Ponos {
         oldSecret: String? = null,
         registryPassword: String? = null,
         startWhenDown: Boolean = false,
+        dataDir: Path? = null,
     ): Ring {
         val options = listOf<Any?>(
             peers,
@@ -182,6 +191,7 @@ public object Ponos {
             oldSecret,
             registryPassword,
             startWhenDown,
+            dataDir?.toString(),
         )
         return Ring(keptUntilClosed(library.call("connect_ring", url, options).asHandle()))
     }
@@ -5148,9 +5158,9 @@ public class Ring internal constructor(
 
     /**
      * Leaves the ring: first, other peers get all that only this one has, so nothing is lost. The last
-     * peer of a ring takes the data with it; with "lost=silent", it waits for members that may only be cut
-     * off. The peer takes calls until the others have its keys. Then new reads and writes fail, and it
-     * waits for those in flight.
+     * peer of a ring takes the data with it, or keeps it in its `dataDir`; any other empties that. With
+     * "lost=silent", the last peer waits for members that may only be cut off. The peer takes calls until
+     * the others have its keys. Then new reads and writes fail, and it waits for those in flight.
      *
      * Errors: [PonosException.Closed] if it has left already; [PonosException.Timeout] after 25 seconds
      * without progress, or after "leave_timeout" of the URL: the peer has ended then, as if it had died.
@@ -5164,7 +5174,7 @@ public class Ring internal constructor(
 
     /**
      * Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is
-     * logged.
+     * logged. A peer with a `dataDir` stays a member instead: it waits for its calls in flight, and ends.
      */
     public suspend fun quit() {
         closing(handle) { handle.call("ring.quit") }
@@ -5172,7 +5182,7 @@ public class Ring internal constructor(
 
     /**
      * Ends this peer at once, as if it had died: the others make new copies of what it had after 30
-     * seconds. A second call does nothing.
+     * seconds, or after ten minutes if they have a `dataDir`. A second call does nothing.
      */
     public suspend fun close() {
         closing(handle) { handle.call("ring.close") }

@@ -1376,7 +1376,7 @@ public data class RingStatus internal constructor(
     val protocol: Long,
     /**
      * When the first peer of the ring was started, in milliseconds since 1970. If that changes, all peers
-     * had stopped, and the data is gone.
+     * had stopped without a `dataDir`, and the data is gone.
      */
     val began: Long,
 )

@@ -306,6 +306,11 @@ export interface JoinOptions extends CallOptions {
    * fail, or limiters answer as their "when_down" says.
    */
   startWhenDown?: boolean | undefined;
+  /**
+   * A folder in which the peer also keeps its keys. A write is acknowledged when it is flushed, so the ring
+   * survives the end of all peers. Each peer needs its own. A client has no use for it.
+   */
+  dataDir?: string | undefined;
 }
 
 /** Options of a new state. */

@@ -1638,7 +1638,7 @@ export interface RingStatus {
   readonly protocol: number;
   /**
    * When the first peer of the ring was started, in milliseconds since 1970. If that changes, all peers had
-   * stopped, and the data is gone.
+   * stopped without a `dataDir`, and the data is gone.
    */
   readonly began: number;
 }

@@ -144,9 +144,9 @@ export class Ring extends Opener {
 
   /**
    * Leaves the ring: first, other peers get all that only this one has, so nothing is lost. The last peer of a
-   * ring takes the data with it; with "lost=silent", it waits for members that may only be cut off. The peer
-   * takes calls until the others have its keys. Then new reads and writes fail, and it waits for those in
-   * flight.
+   * ring takes the data with it, or keeps it in its `dataDir`; any other empties that. With "lost=silent", the
+   * last peer waits for members that may only be cut off. The peer takes calls until the others have its keys.
+   * Then new reads and writes fail, and it waits for those in flight.
    *
    * *Errors*: `closed` if it has left already; `timeout` after 25 seconds without progress, or after
    * "leave_timeout" of the URL: the peer has ended then, as if it had died.
@@ -157,14 +157,17 @@ export class Ring extends Opener {
     await call(this[NATIVE], "ring.leave", [], options);
   }
 
-  /** Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged. */
+  /**
+   * Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged. A
+   * peer with a `dataDir` stays a member instead: it waits for its calls in flight, and ends.
+   */
   async quit(options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "ring.quit", [], options);
   }
 
   /**
-   * Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A
-   * second call does nothing.
+   * Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds, or
+   * after ten minutes if they have a `dataDir`. A second call does nothing.
    */
   async close(options?: CallOptions): Promise<void> {
     await call(this[NATIVE], "ring.close", [], options);

@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "ed2ba3aa91cffbab"
+SCHEMA = "d63c9693e5ebb937"
 
 
 class Announcement(Data, Generic[V]):
@@ -991,7 +991,7 @@ class RingStatus(Data):
     """The version of the protocol that all members speak. It rises when the last peer was upgraded."""
     began: int
     """When the first peer of the ring was started, in milliseconds since 1970. If that changes, all peers had
-    stopped, and the data is gone.
+    stopped without a `data_dir`, and the data is gone.
     """
 
     @classmethod

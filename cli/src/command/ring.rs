@@ -1,8 +1,11 @@
 //! `ponos ring`. It connects as a client, so no data moves.
 
+use std::path::PathBuf;
+
 use ponos_macros::boxed;
 use serde_json::{Value, json};
 
+use super::transfer;
 use crate::context::Context;
 use crate::failure::{Failure, Outcome};
 use crate::terminal::confirm::Confirm;
@@ -25,6 +28,16 @@ pub(crate) enum Ring {
         #[command(flatten)]
         confirm: Confirm,
     },
+    /// Write the keys of all stores to a file, with their deadlines
+    Export {
+        /// A new file; "-" is standard output
+        file: PathBuf,
+    },
+    /// Write the keys of an export that the ring lacks; those that it has stay as they are
+    Import {
+        /// An export; "-" is standard input
+        file: PathBuf,
+    },
 }
 
 impl Ring {
@@ -34,6 +47,8 @@ impl Ring {
         let outcome = match self {
             Self::Status { layout } => status(context, &ring, layout).await,
             Self::DeclareLost { members, confirm } => declare_lost(context, &ring, &members, &confirm).await,
+            Self::Export { file } => transfer::ring::export(context, &ring, &file).await,
+            Self::Import { file } => transfer::ring::import(context, &ring, &file).await,
         };
         ring.close().await;
         outcome
@@ -68,7 +83,7 @@ async fn status(context: &Context, ring: &ponos::ring::Ring, whole_layout: bool)
         let cure = if status.problems.is_empty() {
             "restart them, or run `ponos ring declare-lost`"
         } else {
-            "see its problems, or run `ponos ring declare-lost`"
+            "its problems say what to do"
         };
         return Err(Failure::Failed(format!("the ring needs its silent members: {cure}")));
     }

@@ -13,7 +13,7 @@ use crate::times;
 
 #[derive(clap::Args)]
 #[command(
-    after_help = "SIGTERM and Ctrl-C hand this peer's keys over and leave the ring; a second one stops at once."
+    after_help = "SIGTERM and Ctrl-C hand this peer's keys over and leave the ring; a second one stops at once.\nWith --data-dir, the peer stays a member, and keeps its keys for its next start."
 )]
 pub(crate) struct Serve {
     /// This peer, such as 'ring://10.0.0.5:7400/shop?peers=k8s:app=shop' [default: --url]
@@ -48,9 +48,7 @@ impl Serve {
         drop(context.line(&json!(addresses), &format!("serving: {}", listed.join(", "))));
         tokio::select! {
             () = signals.next() => {}
-            () = sidecar.ended() => {
-                return Err(Failure::Failed("the peer has ended: another one has its id, or its pod is gone".to_owned()));
-            }
+            why = sidecar.ended() => return Err(Failure::Failed(why)),
         }
         tokio::select! {
             left = sidecar.leave(self.leave_delay) => Ok(left?),

@@ -84,17 +84,26 @@ impl Sidecar {
         &self.addresses
     }
 
-    pub(crate) async fn ended(&self) {
-        http::ended(self.services.ring.clone()).await;
+    /// Waits until the peer ends by itself, and returns why.
+    pub(crate) async fn ended(&self) -> String {
+        let ended = self.services.ring.events(u64::MAX).await;
+        ended.err().map(|error| error.message().to_owned()).unwrap_or_default()
     }
 
-    /// Leaves the ring after `delay`. The ports serve until the others have this peer's keys.
+    /// Leaves the ring after `delay`. The ports serve until the others have this peer's keys. A peer with a disk stays a member.
     #[boxed]
     pub(crate) async fn leave(self, delay: Duration) -> Result<()> {
         self.probes.leaving();
         tokio::time::sleep(delay).await;
-        tracing::info!(target: "ponos::sidecar", "leaving the ring");
-        let left = self.services.ring.leave().await;
+        let ring = &self.services.ring;
+        let left = if ring.has_disk() {
+            tracing::info!(target: "ponos::sidecar", "stopping; this peer stays a member of the ring");
+            ring.quit().await;
+            Ok(())
+        } else {
+            tracing::info!(target: "ponos::sidecar", "leaving the ring");
+            ring.leave().await
+        };
         self.services.close();
         drop(tokio::time::timeout(LAST_REPLIES, self.tasks.join_all()).await);
         left

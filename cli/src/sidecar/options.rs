@@ -1,6 +1,7 @@
 //! The options of a sidecar.
 
 use std::num::NonZeroUsize;
+use std::path::PathBuf;
 
 use ponos::ring::{JoinOptions, Ring};
 use ponos::{ErrorKind, Result};
@@ -37,6 +38,9 @@ pub(crate) struct Options {
     /// How many connections --resp and --http each take
     #[arg(long, value_name = "N", default_value = "1024")]
     pub(super) max_connections: NonZeroUsize,
+    /// A folder for the keys of this peer, so that they survive the end of all peers
+    #[arg(long, value_name = "FOLDER", env = "PONOS_DATA_DIR")]
+    data_dir: Option<PathBuf>,
     /// The secret of the ring, if it is not in the URL
     #[arg(long, env = "PONOS_SECRET", hide_env_values = true)]
     secret: Option<String>,
@@ -54,6 +58,7 @@ impl Options {
     pub(super) async fn join(&self, url: &str) -> Result<Ring> {
         let mut options = JoinOptions::default();
         (options.secret, options.old_secret) = self.secrets(url);
+        options.data_dir.clone_from(&self.data_dir);
         options.registry_password.clone_from(&self.registry_password);
         let joined = Ring::join_with(url, options.clone()).await;
         options.registry_password = self.registry_password.as_deref().map(|given| cleaned(given).to_owned());

@@ -5,7 +5,7 @@
 // A rate limiter paces all peers together. A command with state counts the long delays of each airport, and each new count is published.
 // Every peer keeps a board of them from its subscription, and that has to agree with the file too.
 //
-//	ring --peer 0|1|2|3 [--after FLIGHT] [--data DIR]
+//	ring --peer 0|1|2|3 [--after FLIGHT] [--data DIR] [--disk DIR]
 package main
 
 import (
@@ -38,10 +38,11 @@ func main() {
 	number := flag.Int("peer", 0, "which of the four it is")
 	after := flag.Int("after", 0, "the last flight that it has written before it was killed")
 	data := flag.String("data", "examples/data", "where the flights are")
+	disk := flag.String("disk", "", "where this peer keeps its keys")
 	flag.Parse()
 	rows, err := readFlights(*data)
 	if err == nil {
-		err = run(context.Background(), *number, *after, rows)
+		err = run(context.Background(), *number, *after, *disk, rows)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "ring:", err)
@@ -49,8 +50,9 @@ func main() {
 	}
 }
 
-func run(ctx context.Context, number, after int, rows []flight) (err error) {
-	ring, err := ponos.JoinRing(ctx, fmt.Sprintf("ring://%s/departures?peers=%s", peers[number], strings.Join(peers, ",")))
+func run(ctx context.Context, number, after int, disk string, rows []flight) (err error) {
+	url := fmt.Sprintf("ring://%s/departures?peers=%s", peers[number], strings.Join(peers, ","))
+	ring, err := ponos.JoinRingWith(ctx, url, ponos.JoinOptions{DataDir: disk})
 	if err != nil {
 		return err
 	}
@@ -116,12 +118,8 @@ func waitForOthers(ctx context.Context, ring *ponos.Ring, number int) error {
 		return err
 	}
 	return until(func() (bool, error) {
-		for peer := range peers {
-			if _, isDone, err := done.Get(ctx, strconv.Itoa(peer)); !isDone {
-				return false, err
-			}
-		}
-		return true, nil
+		count, err := done.Count(ctx)
+		return count == len(peers), err
 	})
 }
 

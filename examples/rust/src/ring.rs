@@ -5,8 +5,8 @@
 //! A rate limiter paces all peers together. A command with state counts the long delays of each airport, and each new count is published.
 //! Every peer keeps a board of them from its subscription, and that has to agree with the file too.
 //!
-//! `ponos-example-ring --peer 0|1|2|3 [--after FLIGHT] [--data DIR]`. Without `--peer` all four are in this process, and one loader
-//! writes through them in turn while the fourth joins and each is killed and restarted; there is no board then.
+//! `ponos-example-ring --peer 0|1|2|3 [--after FLIGHT] [--data DIR] [--disk DIR]`. Without `--peer` all four are in this process, and one loader
+//! writes through them in turn while the fourth joins and each is killed and restarted, and then all at once; there is no board then.
 #![allow(clippy::disallowed_methods, clippy::print_stdout, reason = "a program with a clock that prints")]
 
 mod delays;
@@ -14,11 +14,11 @@ mod flights;
 
 use std::collections::BTreeMap;
 use std::error::Error;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use ponos::ErrorKind;
-use ponos::ring::Ring;
+use ponos::ring::{JoinOptions, Ring};
 use ponos_apps::{Limit, Limiter, LimiterOptions, PubSub};
 use tokio::sync::watch;
 use tokio::time::sleep;
@@ -32,9 +32,12 @@ const PEERS: [&str; 4] = ["127.0.0.1:7411", "127.0.0.1:7412", "127.0.0.1:7413", 
 const RATE: u64 = 1_200;
 const BURST: u64 = 20;
 
+const POLL: Duration = Duration::from_millis(20);
+
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn Error>> {
     let (mut peer, mut after, mut data) = (None, 0, PathBuf::from("examples/data"));
+    let mut disk = None;
     let mut words = std::env::args().skip(1);
     while let Some(name) = words.next() {
         let value = words.next().ok_or_else(|| format!("{name} wants a value"))?;
@@ -42,14 +45,18 @@ async fn main() -> Result<(), Box<dyn Error>> {
             "--peer" => peer = Some(value.parse().ok().filter(|peer| *peer < PEERS.len()).ok_or("0 to 3")?),
             "--after" => after = value.parse()?,
             "--data" => data = PathBuf::from(value),
+            "--disk" => disk = Some(PathBuf::from(value)),
             _ => return Err(format!("there is no {name}").into()),
         }
     }
     let flights = flights::read(&data)?;
-    match peer {
-        Some(peer) => one(peer, after, &flights).await,
-        None => all(&flights).await,
+    if let Some(peer) = peer {
+        return one(peer, after, disk, &flights).await;
     }
+    let disks = std::env::temp_dir().join(format!("ponos-departures-{}", std::process::id()));
+    let outcome = all(&disks, &flights).await;
+    std::fs::remove_dir_all(disks)?;
+    outcome
 }
 
 /// A peer with its applications.
@@ -73,12 +80,15 @@ impl Peer {
 }
 
 /// Returns when the peer has its data. Only then may the next one be killed.
-async fn join(number: usize) -> ponos::Result<Peer> {
-    let ring = Ring::join(&format!("ring://{}/departures?peers={}", PEERS[number], PEERS.join(","))).await?;
+async fn join(number: usize, disk: Option<PathBuf>) -> ponos::Result<Peer> {
+    let url = format!("ring://{}/departures?peers={}", PEERS[number], PEERS.join(","));
+    let mut options = JoinOptions::default();
+    options.data_dir = disk;
+    let ring = Ring::join_with(&url, options).await?;
     ponos_apps::install(&ring)?;
     delays::define(&ring)?;
     while !ring.status().await?.ready {
-        sleep(Duration::from_millis(20)).await;
+        sleep(POLL).await;
     }
     println!("peer {number} joins");
     let limit = Limit::new(RATE, Duration::from_secs(1)).with_burst(BURST);
@@ -104,8 +114,13 @@ async fn compare(ring: &Ring, flights: &[Flight]) -> Result<(), Box<dyn Error>> 
 }
 
 /// Runs one peer, which writes its quarter of the flights.
-async fn one(number: usize, after: usize, flights: &[Flight]) -> Result<(), Box<dyn Error>> {
-    let peer = join(number).await?;
+async fn one(
+    number: usize,
+    after: usize,
+    disk: Option<PathBuf>,
+    flights: &[Flight],
+) -> Result<(), Box<dyn Error>> {
+    let peer = join(number, disk).await?;
     let (ring, done) = (&peer.ring, peer.ring.store("done")?);
     let quarter = async {
         for (at, flight) in (1..).zip(flights).skip(after).filter(|(at, _)| at % PEERS.len() == number) {
@@ -116,22 +131,25 @@ async fn one(number: usize, after: usize, flights: &[Flight]) -> Result<(), Box<
     };
     tokio::try_join!(quarter, delays::follow(ring, &peer.news, delays::of(flights)))?;
     done.set(&number.to_string(), "yes").await?;
-    for other in 0..PEERS.len() {
-        while done.get(&other.to_string()).await?.is_none() {
-            sleep(Duration::from_millis(100)).await; // that peer still writes
-        }
+    while done.count().await? < PEERS.len() {
+        sleep(Duration::from_millis(100)).await; // another peer still writes
     }
     compare(ring, flights).await?;
     Ok(ring.leave().await?)
 }
 
-/// Runs all peers in this process.
-async fn all(flights: &[Flight]) -> Result<(), Box<dyn Error>> {
-    let (first, second, third) = tokio::try_join!(join(0), join(1), join(2))?;
+/// Runs all peers in this process, with their keys in folders below `disks`.
+async fn all(disks: &Path, flights: &[Flight]) -> Result<(), Box<dyn Error>> {
+    let start = |number: usize| join(number, Some(disks.join(number.to_string())));
+    let (first, second, third) = tokio::try_join!(start(0), start(1), start(2))?;
     let peers = watch::Sender::new(vec![first, second, third]);
-    tokio::try_join!(load(&peers, flights), disturb(&peers))?;
-    let ring = peers.borrow()[0].ring.clone();
-    compare(&ring, flights).await
+    tokio::try_join!(load(&peers, flights), disturb(&peers, start))?;
+    let running = peers.borrow().clone();
+    compare(&running[0].ring, flights).await?;
+    for peer in running {
+        peer.ring.quit().await;
+    }
+    Ok(())
 }
 
 /// Writes each flight through the next peer. Only a write that was not acknowledged is repeated.
@@ -141,7 +159,10 @@ async fn load(peers: &watch::Sender<Vec<Peer>>, flights: &[Flight]) -> ponos::Re
             let running = peers.borrow().clone();
             match running[turn % running.len()].write(at, flight).await {
                 Ok(()) => break,
-                Err(error) if error.kind() == ErrorKind::Closed => {}
+                // Its peer is killed, or too many others are.
+                Err(error) if matches!(error.kind(), ErrorKind::Closed | ErrorKind::Quorum) => {
+                    sleep(POLL).await;
+                }
                 Err(error) => return Err(error),
             }
         }
@@ -150,16 +171,28 @@ async fn load(peers: &watch::Sender<Vec<Peer>>, flights: &[Flight]) -> ponos::Re
     Ok(())
 }
 
-/// Has the fourth peer join, then kills and restarts each peer.
-async fn disturb(peers: &watch::Sender<Vec<Peer>>) -> ponos::Result<()> {
-    let fourth = join(3).await?;
+/// Has the fourth peer join. Then it kills and restarts each peer, and all at once.
+async fn disturb(
+    peers: &watch::Sender<Vec<Peer>>,
+    start: impl AsyncFn(usize) -> ponos::Result<Peer>,
+) -> ponos::Result<()> {
+    let fourth = start(3).await?;
     peers.send_modify(|peers| peers.push(fourth));
     for number in 0..PEERS.len() {
         let killed = peers.borrow()[number].ring.clone();
         killed.close().await;
         println!("peer {number} is killed");
-        let restarted = join(number).await?;
+        let restarted = start(number).await?;
         peers.send_modify(|peers| peers[number] = restarted);
     }
+    let killed = peers.borrow().clone();
+    tokio::join!(
+        killed[0].ring.close(),
+        killed[1].ring.close(),
+        killed[2].ring.close(),
+        killed[3].ring.close()
+    );
+    println!("all peers are killed");
+    peers.send_replace(<[Peer; 4]>::from(tokio::try_join!(start(0), start(1), start(2), start(3))?).into());
     Ok(())
 }

@@ -5,7 +5,7 @@ use ponos::model::ring::message::Loss;
 use ponos::model::ring::peer::Rules;
 use ponos_test_support::Chance;
 
-use super::fault::Fault;
+use super::fault::{DiskFault, Fault, HOUR};
 
 /// How long the ring may take to be well again after the last fault, in milliseconds.
 pub const QUIET: u64 = 60_000;
@@ -56,6 +56,10 @@ pub struct Case {
     pub has_registry: bool,
     /// Whether that registry only sees registrations expire, and proves no end.
     pub has_leases: bool,
+    /// From when on the processes that begin have disks.
+    pub disks_from: Option<u64>,
+    /// Whether the peers go by their wall clocks, as beside peers of 0.4.0.
+    pub follows_wall: bool,
     /// Whether some keys have fewer copies than the ring.
     pub has_tiers: bool,
     /// The seats that neither send nor get relayed messages, like peers before 0.4.0.
@@ -83,6 +87,12 @@ impl Case {
         !matches!(self.beginning, Beginning::Apart(_)) && !matches!(self.rules.loss, Loss::Silent)
     }
 
+    /// Whether processes end with their memories, whatever the others have.
+    #[must_use]
+    pub const fn loses_pods(&self) -> bool {
+        self.has_registry && self.disks_from.is_none()
+    }
+
     /// The case of a seed, so many simulated milliseconds long.
     #[must_use]
     pub fn new(seed: u64, length: u64) -> Self {
@@ -90,6 +100,9 @@ impl Case {
         match seed % 16 {
             _ if case.beginning != Beginning::Together => {}
             0 | 1 => case.deploy(Loss::Proven),
+            2 if seed % 64 == 34 => case.step_clocks(),
+            2 if seed % 64 == 50 => case.follows_wall = true,
+            3 | 7 => return Self::with_disks(seed, length),
             4 | 6 => case.deploy(Loss::Registry),
             5 => case.rules.max_memory = *Chance::new(seed).pick(&[800, 1_500, 5_000]),
             8 if seed % 32 == 24 => return Self::with_partial_splits(seed, length),
@@ -131,6 +144,55 @@ impl Case {
             at += PARTIAL_SPLIT_MS + chance.pick(&[0, 10_000]);
         }
         case
+    }
+
+    /// A case whose peers have disks, with power cuts, bad disks and clocks that step by hours.
+    #[must_use]
+    pub fn with_disks(seed: u64, length: u64) -> Self {
+        let plain = Self::plain(seed, length);
+        let mut case = Self { beginning: Beginning::Together, disks_from: Some(0), ..plain };
+        let mut chance = Chance::new(seed ^ 0xd1_5c);
+        case.rules.log_slack = 20_000;
+        case.has_registry = chance.percent(25);
+        if case.applications == Applications::None && chance.percent(15) {
+            case.applications = Applications::Mixed;
+        }
+        case.step_clocks();
+        let mut at = 10_000;
+        while at < case.active {
+            let fault = Fault::of_disks(&mut chance, case.seats, !case.keeps);
+            match fault {
+                Fault::Disk(seat, DiskFault::Restored) => {
+                    case.faults.push((at - 10_000, Fault::Disk(seat, DiskFault::Backup)));
+                }
+                // The hours in which all are down do not count for the length.
+                Fault::PowerCut(_, time @ HOUR..) => {
+                    case.faults
+                        .iter_mut()
+                        .filter(|(later, _)| *later > at)
+                        .for_each(|(later, _)| *later += time);
+                    case.faults.push((at, fault));
+                    case.active += time;
+                    at += time + 20_000;
+                    continue;
+                }
+                _ => {}
+            }
+            case.faults.push((at, fault));
+            at += chance.between(500, 50_000);
+        }
+        case.faults.sort_by_key(|(at, _)| *at);
+        case
+    }
+
+    /// Its clocks step by hours, and not by seconds.
+    fn step_clocks(&mut self) {
+        let mut chance = Chance::new(self.seed ^ 0xc1_0c);
+        for (_, fault) in &mut self.faults {
+            if let Fault::Clock(seat, _) = *fault {
+                *fault = Fault::clock_step(&mut chance, seat);
+            }
+        }
     }
 
     /// Gives it a registry, and the faults of a deployment.
@@ -200,6 +262,8 @@ impl Case {
             rules,
             has_registry: false,
             has_leases: false,
+            disks_from: None,
+            follows_wall: false,
             has_tiers: false,
             without_relays: Vec::new(),
             lists,
@@ -226,6 +290,8 @@ pub fn case(founders: usize, joining: usize, copies: usize, faults: &[(u64, Faul
         rules: Rules { min_members: founders, sizes: Sizes { partitions: 64, copies }, ..Rules::default() },
         has_registry: false,
         has_leases: false,
+        disks_from: None,
+        follows_wall: false,
         has_tiers: false,
         without_relays: Vec::new(),
         lists: false,

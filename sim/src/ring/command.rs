@@ -20,6 +20,14 @@ struct Wanted {
     seeds: Seeds,
     key: Option<u64>,
     shrinks: bool,
+    has_disks: bool,
+}
+
+impl Wanted {
+    fn case(&self, seed: u64) -> Case {
+        let length = self.seeds.minutes * 60_000;
+        if self.has_disks { Case::with_disks(seed, length) } else { Case::new(seed, length) }
+    }
 }
 
 fn wanted(mut words: impl Iterator<Item = String>) -> Result<Wanted, String> {
@@ -28,9 +36,10 @@ fn wanted(mut words: impl Iterator<Item = String>) -> Result<Wanted, String> {
     while let Some(word) = words.next() {
         match &*word {
             "--shrink" => wanted.shrinks = true,
+            "--disks" => wanted.has_disks = true,
             "--key" => wanted.key = Some(number(&word, &mut words)?),
             _ if wanted.seeds.take(&word, &mut words)? => {}
-            _ => return Err(format!("{word} is none of {} --key --shrink", Seeds::WORDS)),
+            _ => return Err(format!("{word} is none of {} --disks --key --shrink", Seeds::WORDS)),
         }
     }
     Ok(wanted)
@@ -46,12 +55,12 @@ pub fn obey(words: impl Iterator<Item = String>) -> ExitCode {
             return ExitCode::FAILURE;
         }
     };
-    if wanted.seeds.count == 1 { tell_one(&wanted) } else { run_all(&wanted.seeds) }
+    if wanted.seeds.count == 1 { tell_one(&wanted) } else { run_all(&wanted) }
 }
 
 /// One run, with all that happens.
 fn tell_one(wanted: &Wanted) -> ExitCode {
-    let mut case = Case::new(wanted.seeds.first, wanted.seeds.minutes * 60_000);
+    let mut case = wanted.case(wanted.seeds.first);
     let story = Story { is_told: true, key: wanted.key };
     if let (true, Some((invariant, _))) = (wanted.shrinks, run(&case, Story::default()).broken.first()) {
         case = shrink(&case, invariant);
@@ -63,15 +72,17 @@ fn tell_one(wanted: &Wanted) -> ExitCode {
     if report.broken.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-fn run_all(seeds: &Seeds) -> ExitCode {
+fn run_all(wanted: &Wanted) -> ExitCode {
+    let seeds = &wanted.seeds;
+    let disks = if wanted.has_disks { " --disks" } else { "" };
     let began = Instant::now();
     let sums = Mutex::new(Sums::default());
     let one = |seed| {
-        let report = run(&Case::new(seed, seeds.minutes * 60_000), Story::default());
+        let report = run(&wanted.case(seed), Story::default());
         if let Some((invariant, seen)) = report.broken.first() {
             println!("seed {seed}: {invariant}: {seen}");
             println!(
-                "  see it again: tools/test/sim.sh ring --minutes {} --seed {seed} --shrink",
+                "  see it again: tools/test/sim.sh ring{disks} --minutes {} --seed {seed} --shrink",
                 seeds.minutes
             );
         }

@@ -2,6 +2,9 @@
 
 use ponos_test_support::Chance;
 
+/// An hour, in milliseconds.
+pub const HOUR: u64 = 3_600_000;
+
 /// Something that goes wrong at a time. The last number is how long it lasts, in milliseconds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Fault {
@@ -52,6 +55,31 @@ pub enum Fault {
     RegistryLate(u64),
     /// The clock of a seat is so many milliseconds ahead from now on.
     Clock(usize, i64),
+    /// The same, but only if its process serves calls. Otherwise that clock might give the ring its time.
+    ClockStep(usize, i64),
+    /// These processes end at once, and lose what their disks have not flushed. They come back in any order.
+    PowerCut(Vec<usize>, u64),
+    /// Something happens to the disk of a seat.
+    Disk(usize, DiskFault),
+}
+
+/// What happens to a disk. Times are milliseconds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DiskFault {
+    /// Each flush takes so long, for some time.
+    Slow(u64, u64),
+    /// The next commit fails.
+    Full,
+    /// For some time, the process starts with an empty folder in its place.
+    Unmounted(u64),
+    /// A bit of it flips. This and the faults below wait until all peers have what they should have.
+    Damaged,
+    /// It is copied, which does no harm yet.
+    Backup,
+    /// The process starts from that copy.
+    Restored,
+    /// A second process starts from a new copy.
+    Copied,
 }
 
 impl Fault {
@@ -72,6 +100,30 @@ impl Fault {
             3 => Self::RegistryLate(chance.between(0, 8_000)),
             4 | 5 => Self::Rollout(some.into_iter().take(seats - 1).collect(), *chance.pick(&[20, 150, 400])),
             _ => Self::Kill(some.into_iter().take(seats - 1).collect(), time / 4),
+        }
+    }
+
+    /// A step of a wall clock by up to five hours, in either direction, or back to the right time.
+    pub fn clock_step(chance: &mut Chance, seat: usize) -> Self {
+        let ahead = chance.between(0, 10 * HOUR).cast_signed() - (5 * HOUR).cast_signed();
+        Self::ClockStep(seat, if chance.percent(20) { 0 } else { ahead })
+    }
+
+    /// One that may happen to peers with disks. Unless a memory `may_be_lost`, each disk stays whole.
+    pub fn of_disks(chance: &mut Chance, seats: usize, may_be_lost: bool) -> Self {
+        let seat = chance.below(seats as u64) as usize;
+        let time = *chance.pick(&[100, 1_000, 8_000, 45_000]);
+        let disk = |fault| Self::Disk(seat, fault);
+        match chance.below(if may_be_lost { 20 } else { 12 }) {
+            0..=3 => Self::PowerCut((0..seats).filter(|_| chance.percent(60)).collect(), time),
+            4..=6 => Self::PowerCut((0..seats).collect(), time),
+            7 => Self::PowerCut((0..seats).collect(), chance.between(1, 72) * HOUR),
+            8..=10 => disk(DiskFault::Slow(*chance.pick(&[50, 400, 3_000]), time)),
+            11 => disk(DiskFault::Full),
+            12 | 13 => disk(DiskFault::Unmounted(time)),
+            14 => disk(DiskFault::Damaged),
+            15 | 16 => disk(DiskFault::Copied),
+            _ => disk(DiskFault::Restored),
         }
     }
 

@@ -207,6 +207,8 @@ pub struct History {
     pub probes: Probes,
     /// How long it took until all peers were members with what they own, after the last fault.
     pub healed: Option<u64>,
+    /// The outputs that should have waited for a disk.
+    pub early_outputs: Vec<String>,
     /// What went wrong beside the calls.
     pub wrong: Vec<String>,
     /// How long it took until all peers agreed, after the last fault; none if they did not.

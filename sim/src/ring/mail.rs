@@ -85,6 +85,14 @@ impl World {
         }
     }
 
+    /// A peer starts from its disk. Its new process has neither the outboxes nor the positions of the last one.
+    pub(super) fn restart_mail(&mut self, peer: PeerId) {
+        for ((from, to), mail) in &mut self.history.mail {
+            mail.is_given_up |= *from == peer;
+            mail.heard.extend((*to == peer).then_some(Heard::Gap(None)));
+        }
+    }
+
     /// At the end all peers are up for each other, and have each other's announcements.
     pub(super) fn close_mail(&mut self) {
         let peers: Vec<&Peer> = self.seats.iter().flat_map(|seat| &seat.peer).collect();
@@ -94,12 +102,12 @@ impl World {
         }
         for (peer, other) in peers.iter().flat_map(|peer| peers.iter().map(move |other| (peer, other))) {
             let wanted = (other.id(), Presence::Up, other.bulletin().entries());
-            if !peer.roster().any(|(id, presence, replica)| (id, presence, replica.entries()) == wanted) {
-                self.history.wrong.push(format!(
-                    "peer {} lacks the announcements of {}",
-                    peer.id(),
-                    other.id()
-                ));
+            let found = peer.roster().find(|(id, ..)| *id == other.id());
+            if found.map(|(id, presence, replica)| (id, presence, replica.entries())) != Some(wanted) {
+                let (id, other) = (peer.id(), other.id());
+                self.history
+                    .wrong
+                    .push(format!("peer {id} lacks the announcements of {other}: it has {found:?}"));
             }
         }
     }

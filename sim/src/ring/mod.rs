@@ -5,6 +5,7 @@
 
 pub mod case;
 pub mod command;
+mod disk;
 pub mod fault;
 // By its path: the crate of the limiter would bring the whole network stack into the optimised build.
 #[path = "../../../apps/src/limiter/gcra.rs"]

@@ -58,7 +58,7 @@ impl World {
     /// The support for a call through a seat; none if its peer has no owners for the key, or was given up.
     pub(super) fn support(&self, seat: usize, key: u64) -> Option<Support> {
         let partition = self.rules.sizes.partition(&name(key));
-        let caller = self.seats[seat].peer.as_ref()?;
+        let caller = self.seats[seat].peer.as_ref().filter(|peer| !peer.is_restoring())?;
         let view = caller.view().filter(|view| view.oldest().uses(partition))?;
         if view.lost().contains(&caller.id()) {
             return None;
@@ -66,7 +66,8 @@ impl World {
         let owners = Owners::of(view, partition);
         let able = |owner: PeerId| {
             let seat = *self.lives.get(&owner)?;
-            let peer = self.seats[seat].peer.as_ref().filter(|peer| peer.id() == owner)?;
+            let peer =
+                self.seats[seat].peer.as_ref().filter(|peer| peer.id() == owner && !peer.is_restoring())?;
             (peer.view()?.id() == view.id() && peer.may_answer(partition)).then_some((owner, seat))
         };
         Some(Support { able: owners.all().filter_map(able).collect(), owners })

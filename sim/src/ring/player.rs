@@ -63,7 +63,7 @@ fn found(record: &Record, now: Stamp) -> Found {
 }
 
 /// What a peer is asked to do.
-fn op(act: Act, (id, key): (u64, u64), wall: u64, partitions: u16) -> Op {
+fn op(act: Act, (id, key): (u64, u64), time: u64, partitions: u16) -> Op {
     let value = Bytes::from((id * SCALE).to_string());
     let set = |when| op::Op::Set { value: value.clone(), ttl: None, when };
     let change = |op, if_version| Op::Change(Change { op, if_version, ttl: None });
@@ -74,7 +74,7 @@ fn op(act: Act, (id, key): (u64, u64), wall: u64, partitions: u16) -> Op {
             Op::List(Wanted { after, prefix: Key::from_static(b"key"), most, values: true })
         }
         Act::Set => Op::Put(Some(value), None),
-        Act::Lend => Op::Put(Some(value), Some(wall + LIFE)),
+        Act::Lend => Op::Put(Some(value), Some(time + LIFE)),
         Act::Delete => Op::Put(None, None),
         Act::Swap(version) => change(set(Condition::Always), Some(version)),
         Act::Remove(version) => change(op::Op::Delete { when: Condition::Always }, Some(version)),
@@ -169,7 +169,7 @@ impl World {
         self.at(self.now + PATIENCE + LATER, Event::GiveUp(id));
         let op = match Way::of(key) {
             Way::Beside | Way::LooseBeside => self.sibling(act, (id, key)),
-            _ => op(act, (id, key), self.wall(seat), self.rules.sizes.partitions),
+            _ => op(act, (id, key), self.time(seat), self.rules.sizes.partitions),
         };
         self.step(seat, Input::Call(id, name(key), op, options));
         id
@@ -204,7 +204,7 @@ impl World {
                 .push(format!("call {call} has two answers, or a late one: {result:?}"));
         };
         self.note_answer(call, support, &result);
-        let now = Stamp::at(self.wall(self.history.calls[call as usize - 1].seat));
+        let now = Stamp::at(self.time(self.history.calls[call as usize - 1].seat));
         let outcome = match result {
             Ok(Done { page: Some(Page { records, next }), .. }) => {
                 let key = name(self.history.calls[call as usize - 1].key);

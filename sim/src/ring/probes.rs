@@ -67,6 +67,11 @@ pub struct Probes {
 }
 
 impl Probes {
+    /// A peer starts from its disk. It could drop no hint while it was down.
+    pub(super) fn forget(&mut self, peer: PeerId) {
+        self.strays.retain(|(other, ..), _| *other != peer);
+    }
+
     /// Looks into peers that have been running for [`LATE`].
     pub(super) fn sample<'a>(&mut self, now: u64, peers: impl Iterator<Item = &'a Peer>) {
         let mut copies = BTreeMap::new();
@@ -74,11 +79,12 @@ impl Probes {
             self.awaited = self.awaited.max(peer.awaited().len());
             self.ignored = self.ignored.max(peer.skew().ignored);
             self.had_overdue_writes |= peer.has_overdue_writes();
-            let Some(view) = peer.view() else { continue };
+            let Some(view) = peer.view().filter(|_| !peer.is_restoring()) else { continue };
             for (&partition, held) in peer.partitions() {
                 if held.iter().any(|held| !is_pinned(held.key())) && !view.owns(peer.id(), partition) {
                     let since = *self.strays.entry((peer.id(), view.id(), partition)).or_insert(now);
-                    self.oldest_hint = self.oldest_hint.max((now - since.max(held.changed()), peer.id()));
+                    let age = (now - since).min(peer.now().here.saturating_sub(held.changed()));
+                    self.oldest_hint = self.oldest_hint.max((age, peer.id()));
                 }
                 if let Some(other) = copies.insert(partition, held) {
                     self.differences.extend(compare(now, held, other));

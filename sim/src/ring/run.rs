@@ -53,7 +53,7 @@ pub fn run(case: &Case, story: Story) -> Report {
 fn excuse_reported_losses(case: &Case, history: &mut History) {
     let lost: std::collections::BTreeSet<_> = history.reported.values().flatten().copied().collect();
     history.reached.insert("lost partitions", lost.len() as u64);
-    if !case.has_registry && !case.has_tiers {
+    if !case.loses_pods() && !case.has_tiers {
         return;
     }
     for call in

@@ -273,7 +273,7 @@ fn left_after_expiry(key: &'static str, protocol_of_third: u32) -> usize {
             world.send(from, to, None, message);
         }
     }
-    let put = Op::Put(Some("v".into()), Some(world.wall(0) + 1_000));
+    let put = Op::Put(Some("v".into()), Some(world.time(0) + 1_000));
     world.write(0, key.into(), put, Level::Quorum);
     world.pass(4_000);
     (0..3).flat_map(|seat| world.peer(seat).partitions().values()).map(Partition::len).sum()
@@ -281,8 +281,8 @@ fn left_after_expiry(key: &'static str, protocol_of_third: u32) -> usize {
 
 #[test]
 fn only_a_transient_key_leaves_nothing_and_only_when_all_members_know_such_keys() {
-    assert_eq!(left_after_expiry("transient key", 5), 0);
-    assert_eq!(left_after_expiry("other key", 5), 3);
+    assert_eq!(left_after_expiry("transient key", PROTOCOL), 0);
+    assert_eq!(left_after_expiry("other key", PROTOCOL), 3);
     assert_eq!(left_after_expiry("transient key", 4), 2);
 }
 
@@ -294,7 +294,7 @@ fn a_transient_key_that_is_created_again_is_newer_than_the_record_that_one_owner
         world.give(seat, Input::Define("append".into(), Some(Mode::Exact)));
         world.give(seat, Input::Transient(KEY));
     }
-    let put = Op::Put(Some("old".into()), Some(world.wall(0) + 100));
+    let put = Op::Put(Some("old".into()), Some(world.time(0) + 100));
     world.write(first, KEY, put, Level::All);
     world.pass(3_000);
     assert_eq!([first, third].map(|seat| world.record(seat).is_some()), [false, true]);
@@ -310,7 +310,7 @@ fn a_change_of_a_lapsed_record_is_newer_than_a_later_record_that_one_owner_has_k
     let mut world = World::scripted(3, Mode::Exact);
     let [first, second, third] = world.owners();
     world.give(first, Input::Transient(KEY));
-    let put = Op::Put(Some("old".into()), Some(world.wall(0) + 100));
+    let put = Op::Put(Some("old".into()), Some(world.time(0) + 100));
     world.write(first, KEY, put.clone(), Level::All);
     world.script().intercepts = |body| matches!(body, Body::Write(..) | Body::Offer(..));
     world.write(second, KEY, put, Level::Count(1));
@@ -331,7 +331,7 @@ fn a_change_after_a_lost_proposal_is_newer_than_a_later_record_that_one_owner_ha
     for seat in [first, third] {
         world.give(seat, Input::Transient(KEY));
     }
-    let put = Op::Put(Some("old".into()), Some(world.wall(0) + 100));
+    let put = Op::Put(Some("old".into()), Some(world.time(0) + 100));
     world.write(first, KEY, put.clone(), Level::All);
     world.script().intercepts = |body| matches!(body, Body::Change(..) | Body::Offer(..));
     world.begin_append(first);

@@ -9,9 +9,11 @@ mod applications;
 mod convert;
 #[path = "../../../core/crates/ring/src/wire/frame.rs"]
 mod frame;
+#[path = "../../../core/crates/ring/src/wire/journal.rs"]
+pub(super) mod journal;
 
 use bytes::Bytes;
-use ponos_ring_model::message::Message;
+use ponos_ring_model::message::{Body, Message, OWN_TIME};
 use prost::Message as _;
 
 pub(super) fn encode(message: Message) -> Bytes {
@@ -21,4 +23,17 @@ pub(super) fn encode(message: Message) -> Bytes {
 pub(super) fn decode(bytes: Bytes) -> Message {
     let message = frame::Message::decode(bytes).expect("the network changes no bytes");
     message.read().expect("a peer sends only valid messages")
+}
+
+/// The message as a peer sends it that goes by its wall clock.
+pub(super) fn before_own_time(mut message: Message) -> Message {
+    let content = match &mut message.body {
+        Body::Relay(_, carried) => &mut carried.body,
+        body => body,
+    };
+    if let Body::Beat(beat, echo) = content {
+        beat.protocol = OWN_TIME - 1;
+        echo.clocks = None;
+    }
+    message
 }

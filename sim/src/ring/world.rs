@@ -17,6 +17,7 @@ use ponos::model::ring::peer::{FLUSH, Input, Moment, Output, Peer, Rules, TICK};
 use ponos_test_support::Chance;
 
 use super::case::{Applications, Beginning, Case};
+use super::disk::{Disk, Twin};
 use super::fault::Fault;
 use super::history::{EPOCH, History, SKEW, describe};
 use super::mail::without_padding;
@@ -31,6 +32,9 @@ use super::wire;
 /// When clients begin: there is a ring by then, if nothing goes wrong.
 const START: u64 = 4_000;
 
+/// How long a peer may take to start from its disk, if it hears the others.
+const RESTORE_MS: u64 = 3_000;
+
 /// What is told of a run while it goes on.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Story {
@@ -43,7 +47,8 @@ pub struct Story {
 /// What is to happen at a time.
 #[derive(Debug)]
 pub(super) enum Event {
-    Tick(usize, PeerId),
+    /// For the process of a seat, by the number of its start.
+    Tick(usize, u64),
     /// An encoded message to a process, or to whatever runs in the seat.
     Message(usize, Option<PeerId>, PeerId, Bytes),
     /// An input for the process of a seat, by the number of its start.
@@ -64,6 +69,10 @@ pub(super) enum Event {
     AccessTimeout(u64),
     /// Faults that wait are looked at.
     Look,
+    /// The disk of a seat ends a commit of the process with this number of starts.
+    Flushed(usize, u64),
+    /// A disk that was not mounted is back.
+    Mount(usize),
     /// All processes call the registry.
     Report,
 }
@@ -107,7 +116,16 @@ pub(super) struct Seat {
     /// What a killed process had, for the next one.
     saved: Option<Peer>,
     pub(super) paused: u64,
-    ahead: i64,
+    pub(super) ahead: i64,
+    /// When its monotonic clock was zero.
+    pub(super) booted: u64,
+    pub(super) disk: Option<Disk>,
+    pub(super) is_damaged: bool,
+    /// Its real disk, while that is not mounted.
+    pub(super) unmounted: Option<Disk>,
+    /// A copy of its disk, and when that was made.
+    pub(super) backup: Option<(u64, Disk)>,
+    pub(super) twin: Option<Twin>,
     /// How long it stays empty when its process has left.
     rest: u64,
     leaves: bool,
@@ -133,7 +151,14 @@ pub(super) struct World {
     pub(super) lists: bool,
     pub(super) has_siblings: bool,
     pub(super) has_sloppy_majorities: bool,
-    has_registry: bool,
+    /// Whether each process has a name of its own.
+    has_pod_names: bool,
+    disks_from: Option<u64>,
+    follows_wall: bool,
+    /// Until when all processes are down, so that nothing has to be played.
+    pub(super) dark_until: u64,
+    /// Whether a disk was lost, and the ring has not been complete since.
+    pub(super) lacks_disk: bool,
     pub(super) has_leases: bool,
     pub(super) has_tiers: bool,
     without_relays: Vec<usize>,
@@ -146,7 +171,7 @@ pub(super) struct World {
     applications: Applications,
     pub(super) active: u64,
     /// Faults that wait until all is well.
-    waiting: VecDeque<Fault>,
+    pub(super) waiting: VecDeque<Fault>,
     pub(super) players: Players,
     pub(super) history: History,
     pub(super) story: Story,
@@ -169,7 +194,11 @@ impl World {
             lists: case.lists,
             has_siblings: case.has_siblings,
             has_sloppy_majorities: case.has_sloppy_majorities,
-            has_registry: case.has_registry,
+            has_pod_names: case.loses_pods(),
+            disks_from: case.disks_from,
+            follows_wall: case.follows_wall,
+            dark_until: 0,
+            lacks_disk: false,
             has_leases: case.has_leases,
             has_tiers: case.has_tiers,
             without_relays: case.without_relays.clone(),
@@ -208,16 +237,17 @@ impl World {
         world
     }
 
-    fn member(&mut self, seat: usize) -> Member {
+    pub(super) fn member(&mut self, seat: usize) -> Member {
         self.last_life += 1;
         self.lives.insert(self.last_life, seat);
         self.seats[seat].life = self.last_life;
-        let name = if self.has_registry { format!("pod {}", self.last_life) } else { format!("seat {seat}") };
+        let name =
+            if self.has_pod_names { format!("pod {}", self.last_life) } else { format!("seat {seat}") };
         let name = stable(name.as_bytes());
         Member { id: self.last_life, seat: Name { name, weight: 1, zone: seat as u64 % 3 } }
     }
 
-    const fn rules_of(&self, seat: usize) -> Rules {
+    pub(super) const fn rules_of(&self, seat: usize) -> Rules {
         let min_members = match self.beginning {
             Beginning::Together => self.rules.min_members,
             Beginning::First if seat > 0 => usize::MAX,
@@ -243,9 +273,16 @@ impl World {
 
     fn happen(&mut self, event: Event) {
         match event {
-            Event::Tick(seat, life) if self.seats[seat].life == life && self.seats[seat].peer.is_some() => {
+            Event::Message(..) if self.now < self.dark_until => {}
+            // It is from the last process on the same disk. The driver drops it too.
+            Event::Message(seat, _, from, _) if from == self.seats[seat].life => {}
+            _ if self.now < self.dark_until => self.at(self.dark_until, event),
+            Event::Tick(seat, start)
+                if self.seats[seat].starts == start && self.seats[seat].peer.is_some() =>
+            {
                 self.step(seat, Input::Tick);
-                self.at(self.now + TICK, Event::Tick(seat, life));
+                self.step_twin(seat, Input::Tick);
+                self.at(self.now + TICK, event);
             }
             Event::Message(seat, life, from, bytes)
                 if life.is_none_or(|life| self.seats[seat].life == life) =>
@@ -254,7 +291,7 @@ impl World {
                 if self.now < paused {
                     return self.at(paused, Event::Message(seat, life, from, bytes));
                 }
-                let message = wire::decode(bytes);
+                let Some(message) = self.unless_for_twin(seat, from, wire::decode(bytes)) else { return };
                 if let Body::Write(_, _, record)
                 | Body::PinnedWrite(_, _, record)
                 | Body::TryWrite(_, _, record, _) = message.body.content()
@@ -278,6 +315,8 @@ impl World {
             }
             Event::Tick(..) | Event::Kill(..) | Event::Message(..) | Event::Input(..) | Event::Act => {}
             Event::Fault(fault) => self.suffer(fault),
+            Event::Flushed(seat, start) => self.end_commit(seat, start),
+            Event::Mount(seat) => self.mount(seat),
             Event::Begin(seat) => self.begin(seat),
             Event::Next(client) => self.next_call(client),
             Event::GiveUp(call) => self.give_up(call),
@@ -297,20 +336,32 @@ impl World {
         }
     }
 
-    /// What the clock of a seat shows.
-    pub(super) fn wall(&self, seat: usize) -> u64 {
-        (EPOCH + self.now).saturating_add_signed(self.seats[seat].ahead)
+    /// What the clocks of a seat show.
+    pub(super) fn moment(&self, seat: usize) -> Moment {
+        let Seat { booted, ahead, .. } = self.seats[seat];
+        Moment { here: self.now - booted, wall: (EPOCH + self.now).saturating_add_signed(ahead) }
+    }
+
+    /// The ring's time, as the process of a seat has it.
+    pub(super) fn time(&mut self, seat: usize) -> u64 {
+        let moment = self.moment(seat);
+        self.seats[seat].peer.as_mut().map_or(moment.wall, |peer| peer.time(moment))
     }
 
     /// Has a process take in something, and does what it says.
     pub(super) fn step(&mut self, seat: usize, input: Input) {
-        let (now, wall) = (self.now, self.wall(seat));
+        let (now, moment) = (self.now, self.moment(seat));
+        let cause = self.cause(seat, &input);
         let place = &mut self.seats[seat];
         let Some(peer) = place.peer.as_mut().filter(|_| now >= place.paused) else { return };
-        let moment = Moment { here: now, wall };
         let before = peer.view().map(|view| view.id());
         let watched = self.story.key.map(|key| (key, format!("{input:?}"), held(peer, key)));
-        let outputs = peer.step(moment, input);
+        let last = peer.now();
+        let mut outputs = peer.step(moment, input);
+        if self.story.is_told && peer.now().time.abs_diff(last.time) > SKEW {
+            let ahead = peer.now().time.wrapping_sub(EPOCH + now).cast_signed();
+            eprintln!("{now:>8} the time of peer {} is {ahead} ms ahead", place.life);
+        }
         if let Some((key, cause, had)) = watched.filter(|(key, _, had)| *had != held(peer, *key)) {
             eprintln!("{now:>8} peer {} has {:?}, not {had:?}, by {cause:.100}", place.life, held(peer, key));
         }
@@ -324,10 +375,14 @@ impl World {
             self.history.view_times.push(now);
             self.tell(|| format!("peer {life} is the first one in view {}", describe(&view)));
         }
+        if let Some(save) = outputs.pop_if(|output| matches!(output, Output::Save(..))) {
+            self.carry_out(seat, life, save);
+        }
+        self.audit(seat, &cause, &outputs);
         outputs.into_iter().for_each(|output| self.carry_out(seat, life, output));
     }
 
-    fn carry_out(&mut self, seat: usize, life: PeerId, output: Output) {
+    pub(super) fn carry_out(&mut self, seat: usize, life: PeerId, output: Output) {
         match output {
             Output::Send(to, message) | Output::SendSoon(to, message) => {
                 if let Some(other) = self.lives.get(&to).copied() {
@@ -339,6 +394,7 @@ impl World {
                     self.send(seat, other, None, message.clone());
                 }
             }
+            Output::Save(batch, entries) => self.save(seat, batch, entries),
             output if let Some(script) = &mut self.script => script.outputs.push((seat, output)),
             Output::Reply(call @ FIRST_CALL.., result) => {
                 let value =
@@ -360,7 +416,10 @@ impl World {
             Output::Results(..) | Output::Run { .. } | Output::Progress => {}
             Output::Lost(partitions) => self.history.reported.entry(life).or_default().extend(partitions),
             Output::ChangedRings(_) => self.reach("changed rings"),
-            Output::Left | Output::Over | Output::ClockWasAhead => {
+            Output::Left | Output::Over | Output::ClockWasAhead | Output::Outranked(_) | Output::Stale => {
+                if matches!(output, Output::Stale) {
+                    self.reach("stale");
+                }
                 if matches!(output, Output::Left) {
                     self.history.probes.left = self.now;
                 }
@@ -369,8 +428,7 @@ impl World {
                 self.reach(if matches!(output, Output::Left) { "left" } else { "over" });
                 self.tell(|| format!("seat {seat} ({life}): {output:?}"));
                 self.registry.ended.insert(life, self.now);
-                self.seats[seat].peer = None;
-                self.seats[seat].leaves = false;
+                self.forget_memory(seat);
                 self.at(self.now + rest, Event::Begin(seat));
             }
         }
@@ -390,6 +448,10 @@ impl World {
             Some(_) => vec![self.now],
             None => self.net.arrivals(from, to, self.now),
         };
+        let message = if self.follows_wall { wire::before_own_time(message) } else { message };
+        // A real connection leads to an address. That matters for the marks of disks.
+        let is_for_address = self.disks_from.is_some() && matches!(message.body, Body::Beat(..));
+        let receiver = receiver.filter(|_| !is_for_address);
         let bytes = wire::encode(without_padding(message));
         for at in arrivals {
             self.at(at, Event::Message(to, receiver, self.seats[from].life, bytes.clone()));
@@ -404,13 +466,16 @@ impl World {
         let peer = if let Some(mut peer) = self.seats[seat].saved.take() {
             peer.restart();
             peer
+        } else if self.disks_from.is_some_and(|from| self.now >= from) {
+            self.peer_from_disk(seat)
         } else {
             Peer::new(self.member(seat), self.rules_of(seat))
         };
         self.seats[seat].peer = Some(peer);
         self.seats[seat].paused = self.now;
         self.seats[seat].starts += 1;
-        self.note_outage(seat, self.now + 1);
+        let is_restoring = self.seats[seat].peer.as_ref().is_some_and(Peer::is_restoring);
+        self.note_outage(seat, self.now + if is_restoring { RESTORE_MS } else { 1 });
         match self.applications {
             Applications::None => {}
             Applications::Faulty | Applications::Planned => self.define_steps(seat),
@@ -418,7 +483,7 @@ impl World {
         }
         let life = self.seats[seat].life;
         self.tell(|| format!("seat {seat} ({life}) begins"));
-        self.at(self.now, Event::Tick(seat, life));
+        self.at(self.now, Event::Tick(seat, self.seats[seat].starts));
     }
 
     fn suffer(&mut self, fault: Fault) {
@@ -427,6 +492,8 @@ impl World {
         }
         self.tell(|| format!("{fault:?}"));
         let (now, all) = (self.now, 0..self.seats.len());
+        // Only peers that hear the original can tell a twin from a restart.
+        self.seats.iter_mut().for_each(|seat| seat.twin = None);
         match fault {
             Fault::Loss(percent, time) => {
                 self.net.lose(percent, now + time);
@@ -467,17 +534,19 @@ impl World {
             }
             Fault::Clock(seat, ahead) => {
                 self.seats[seat].ahead = ahead;
-                if ahead.unsigned_abs() > SKEW {
+                if self.follows_wall && ahead.unsigned_abs() > SKEW {
                     self.note_outage(seat, u64::MAX);
                 }
             }
-            Fault::Crash(seat, time) => {
-                if let Some(peer) = self.seats[seat].peer.take() {
-                    self.seats[seat].saved = Some(peer);
-                    self.note_outage(seat, now + 1);
-                    self.at(now + time, Event::Begin(seat));
+            Fault::ClockStep(seat, ahead) => {
+                if self.seats[seat].peer.as_ref().is_some_and(Peer::is_ready) {
+                    self.reach("clock steps");
+                    self.seats[seat].ahead = ahead;
                 }
             }
+            Fault::Crash(seat, time) => self.crash(seat, time),
+            Fault::PowerCut(seats, time) => self.cut_power(&seats, time),
+            Fault::Disk(seat, fault) => self.suffer_disk_fault(seat, fault),
             Fault::Wipe(seat, time) => self.wipe(seat, time),
             Fault::Evict(seat, grace) => {
                 self.leave(seat, 1_000);
@@ -506,13 +575,34 @@ impl World {
         self.step(seat, Input::Leave);
     }
 
+    /// Kills the process of a seat. The next one has its disk, or else all of its memory.
+    pub(super) fn crash(&mut self, seat: usize, time: u64) {
+        let Some(peer) = self.seats[seat].peer.take() else { return };
+        if peer.has_disk() {
+            self.seats[seat].leaves = false;
+            self.registry.ended.insert(peer.id(), self.now);
+            self.cut_disk(seat);
+        } else {
+            self.seats[seat].saved = Some(peer);
+        }
+        self.note_outage(seat, self.now + 1);
+        self.at(self.now + time, Event::Begin(seat));
+    }
+
     fn wipe(&mut self, seat: usize, time: u64) {
-        self.seats[seat].leaves = false;
         self.reach("lost memory");
         self.note_outage(seat, self.now + 1);
         self.registry.ended.insert(self.seats[seat].life, self.now);
-        self.seats[seat].peer = None;
+        self.forget_memory(seat);
         self.at(self.now + time, Event::Begin(seat));
+    }
+
+    fn forget_memory(&mut self, seat: usize) {
+        let place = &mut self.seats[seat];
+        place.leaves = false;
+        place.peer = None;
+        place.twin = None;
+        self.lacks_disk |= place.disk.take().is_some();
     }
 
     fn sample(&mut self) {
@@ -527,6 +617,7 @@ impl World {
         if self.now < self.active {
             self.at(self.now + 500, Event::Look);
         }
+        self.lacks_disk = self.lacks_disk && !self.is_complete();
         if self.waiting.is_empty() || self.now >= self.active || !self.is_complete() {
             return;
         }
@@ -536,6 +627,7 @@ impl World {
             Fault::Lose(seat, time) => self.wipe(seat, time),
             Fault::Kill(seats, time) => seats.into_iter().for_each(|seat| self.wipe(seat, time)),
             Fault::Leave(seat, time) => self.leave(seat, time),
+            Fault::Disk(seat, fault) => self.spoil_disk(seat, fault),
             Fault::Rollout(seats, grace) => {
                 for (second, seat) in (0..).zip(seats) {
                     self.at(self.now + 1_000 * second, Event::Fault(Fault::Evict(seat, grace)));
@@ -551,7 +643,10 @@ impl World {
         self.net.heal();
         self.registry.down.clear();
         (self.registry.empty, self.registry.delay) = (0, 0);
+        self.dark_until = 0;
         for seat in 0..self.seats.len() {
+            self.mount(seat);
+            self.seats[seat].disk.iter_mut().for_each(Disk::heal);
             self.seats[seat].paused = self.seats[seat].paused.min(self.now);
             self.begin(seat);
         }
@@ -562,8 +657,9 @@ impl World {
         let Some(view) = self.seats.iter().find_map(|seat| seat.peer.as_ref()?.view()) else { return false };
         let lives: BTreeSet<PeerId> = self.seats.iter().map(|seat| seat.life).collect();
         let is_well = |seat: &Seat| {
-            let same = |peer: &Peer| peer.view() == Some(view) && peer.is_complete();
-            !seat.leaves && self.now >= seat.paused && seat.peer.as_ref().is_some_and(same)
+            let same = |peer: &Peer| peer.view() == Some(view) && peer.is_complete() && !peer.is_restoring();
+            let has_one_disk = seat.twin.is_none() && seat.unmounted.is_none();
+            !seat.leaves && has_one_disk && self.now >= seat.paused && seat.peer.as_ref().is_some_and(same)
         };
         !view.is_moving() && view.members() == lives && self.seats.iter().all(is_well)
     }

@@ -34,7 +34,7 @@ def test_a_ring_of_an_earlier_release_is_upgraded_and_its_secret_and_certificate
             await pods.start(2, f"{tls}&secret=old&peers={first.address}", python, ["load"])
             await pods.ready()
             await roll(pods, "secret=new&old_secret=old")
-            assert [(await pod.status())["protocol"] for pod in pods.pods] == [5] * 3
+            assert [(await pod.status())["protocol"] for pod in pods.pods] == [6] * 3
 
             trusted.write_text(old_ca.read_text() + new_ca.read_text())
             certificate(tmp_path, "peer", "new")

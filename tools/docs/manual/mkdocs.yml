@@ -86,6 +86,7 @@ nav:
       - Without a server:
           - ring.md
           - ring-operations.md
+          - ring-disks.md
           - kubernetes.md
           - limiter.md
           - limiter-recipes.md

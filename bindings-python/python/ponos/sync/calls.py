@@ -3750,8 +3750,9 @@ class Ring(Held[Any]):
 
     def leave(self) -> None:
         """Leaves the ring: first, other peers get all that only this one has, so nothing is lost. The last peer of a
-        ring takes the data with it; with "lost=silent", it waits for members that may only be cut off. The peer takes
-        calls until the others have its keys. Then new reads and writes fail, and it waits for those in flight.
+        ring takes the data with it, or keeps it in its `data_dir`; any other empties that. With "lost=silent", the
+        last peer waits for members that may only be cut off. The peer takes calls until the others have its keys.
+        Then new reads and writes fail, and it waits for those in flight.
 
         Errors: `ClosedError` if it has left already; `TimeoutError` after 25 seconds without progress, or after
         "leave_timeout" of the URL: the peer has ended then, as if it had died.
@@ -3761,12 +3762,14 @@ class Ring(Held[Any]):
         do(self._ask, "ring.leave")
 
     def quit(self) -> None:
-        """Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged."""
+        """Leaves the ring, unless this peer has ended. It never fails: a leave that runs out of time is logged. A peer
+        with a `data_dir` stays a member instead: it waits for its calls in flight, and ends.
+        """
         do(self._ask, "ring.quit")
 
     def close(self) -> None:
-        """Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A
-        second call does nothing.
+        """Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds, or
+        after ten minutes if they have a `data_dir`. A second call does nothing.
         """
         do(self._ask, "ring.close")
 

@@ -114,6 +114,7 @@ def join_ring(
     old_secret: str | None = None,
     registry_password: str | None = None,
     start_when_down: bool = False,
+    data_dir: str | PathLike[str] | None = None,
 ) -> Ring:
     """Makes this process a peer of a ring. "ring://127.0.0.1:7400/name" says where the peer listens, and the name of
     the ring. Give all peers the same list of `peers`: the ring begins when more than half of them are there. Use
@@ -149,6 +150,7 @@ def join_ring(
         old_secret: The secret that some peers still have, while the ring changes to `secret`.
         registry_password: The password of "registry_user" in etcd or ZooKeeper.
         start_when_down: A client starts although it finds no ring within two seconds. It keeps looking, and until then its calls fail, or limiters answer as their "when_down" says.
+        data_dir: A folder in which the peer also keeps its keys. A write is acknowledged when it is flushed, so the ring survives the end of all peers. Each peer needs its own. A client has no use for it.
 
     Errors: `InvalidError` for a bad URL or file of peers, or if the address is in use; `UnavailableError` if the
     peer is not in a ring after 30 seconds: the message says who was not there, or why it has refused.
@@ -163,7 +165,17 @@ def join_ring(
         ring.leave()
     """
     return joined(
-        "join_ring", url, [peers, secret, advertise, old_secret, registry_password, start_when_down]
+        "join_ring",
+        url,
+        [
+            peers,
+            secret,
+            advertise,
+            old_secret,
+            registry_password,
+            start_when_down,
+            data_dir and fspath(data_dir),
+        ],
     )
 
 
@@ -176,6 +188,7 @@ def connect_ring(
     old_secret: str | None = None,
     registry_password: str | None = None,
     start_when_down: bool = False,
+    data_dir: str | PathLike[str] | None = None,
 ) -> Ring:
     """Connects to a ring as a client, which holds no data and does not listen. It is no member: nothing moves when
     it comes or goes. "ring://10.0.0.5:7400/name" names any member and the ring; `peers` may name more, or take
@@ -189,6 +202,7 @@ def connect_ring(
         old_secret: The secret that some peers still have, while the ring changes to `secret`.
         registry_password: The password of "registry_user" in etcd or ZooKeeper.
         start_when_down: A client starts although it finds no ring within two seconds. It keeps looking, and until then its calls fail, or limiters answer as their "when_down" says.
+        data_dir: A folder in which the peer also keeps its keys. A write is acknowledged when it is flushed, so the ring survives the end of all peers. Each peer needs its own. A client has no use for it.
 
     Errors: `InvalidError` for a bad URL; `UnavailableError` if no ring is found within 30 seconds, unless it has
     `start_when_down`.
@@ -196,7 +210,17 @@ def connect_ring(
     Cost: a connection to each member.
     """
     return joined(
-        "connect_ring", url, [peers, secret, advertise, old_secret, registry_password, start_when_down]
+        "connect_ring",
+        url,
+        [
+            peers,
+            secret,
+            advertise,
+            old_secret,
+            registry_password,
+            start_when_down,
+            data_dir and fspath(data_dir),
+        ],
     )
 
 

@@ -1,6 +1,7 @@
 //! `ponos export`, `ponos import` and `ponos backup`.
 
 mod all;
+pub(super) mod ring;
 mod scope;
 
 use std::io::{self, IsTerminal};

@@ -32,9 +32,11 @@ pub(super) fn payload(commands: &[Command], protocol: Protocol) -> Bytes {
 
 pub(super) fn run(state: &mut KeyState, payload: &Bytes) -> Result<Bytes, String> {
     let millis = |time| i64::try_from(times::millis(time)).unwrap_or(i64::MAX);
-    let now = millis(state.now());
-    let before =
-        Entry { value: state.value().cloned(), expires: state.ttl().map(|ttl| millis(state.now() + ttl)) };
+    let now = state.wall_ms().cast_signed();
+    let before = Entry {
+        value: state.value().cloned(),
+        expires: state.ttl().map(|ttl| now.saturating_add(millis(ttl))),
+    };
     let mut entry = before.clone();
     let replies = evaluate(&mut entry, payload, now)?;
     if entry != before {

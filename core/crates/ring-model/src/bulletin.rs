@@ -48,6 +48,12 @@ pub struct Bulletin {
 }
 
 impl Bulletin {
+    /// An empty map that replaces all earlier versions.
+    #[must_use]
+    pub fn at(version: u64) -> Self {
+        Self { version, ..Self::default() }
+    }
+
     /// How many changes it has had.
     #[must_use]
     pub const fn version(&self) -> u64 {

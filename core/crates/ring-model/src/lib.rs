@@ -8,7 +8,9 @@
 //! Guarantees, at [`quorum::Level::Quorum`]: calls for one key are linearizable, through any loss and delay of messages,
 //! partitions of the network, pauses, crashes and changes of the members. An acknowledged write survives the loss of all but one
 //! of the memories of those that acknowledged it, and then the ring makes new copies. Deleted keys stay deleted.
-//! Relies on: clocks less than [`stamp::AHEAD`] apart. A peer whose clock is further off counts as silent (`peer/skew.rs`).
+//! With a [disk], it also survives the end of all peers.
+//! Relies on: monotonic clocks, which pace [the ring's time](timekeeper). While a member is older than protocol 6, wall clocks also have to
+//! be less than [`stamp::AHEAD`] apart, and a peer whose clock is further off counts as silent (`peer/skew.rs`).
 //!
 //! The simulation `sim/src/ring` shows it, with thousands of rings that go through faults: `tools/test/sim.sh ring`.
 //!
@@ -32,7 +34,8 @@
 //!   depends on how large they are could change while they meet, and peers would go to and fro.
 //! - **By default, silence never counts as a loss.** A partition waits for its silent owners until they are back, restarted or given up
 //!   (`peer/membership/loss.rs`). With any time limit, a longer split of the network would make reads miss acknowledged writes.
-//! - **An id names a memory, not a process.** Who comes back without its records is another member, which has to get them first.
+//! - **An id names a memory, not a process.** Who comes back without its records is another member, which has to get them first. A disk
+//!   is such a memory.
 //! - **Members say to all others that they are there** ([`company`]), and which layout they have synced. Above some 100 peers SWIM costs
 //!   less; it would only replace what `company` knows.
 //! - **Reads ask as few owners as are enough**, and the others only when one of them is late ([`quorum::Owners::few`]). While partitions move,
@@ -42,6 +45,7 @@ pub mod bulletin;
 pub mod commands;
 pub mod data;
 pub mod delay;
+pub mod disk;
 pub mod listing;
 pub mod liveness;
 pub mod mail;
@@ -51,6 +55,7 @@ pub mod peer;
 pub mod promises;
 pub mod request;
 pub mod sync;
+pub mod timekeeper;
 
 /// The number of a partition: an equal part of the hash space, which has the same owners as a whole.
 pub type PartitionId = u16;

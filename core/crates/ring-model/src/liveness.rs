@@ -15,7 +15,7 @@ pub const BEAT: u64 = 500;
 /// How long somebody is taken to be there after the last sign of life.
 pub const THERE: u64 = 3 * BEAT;
 /// How old an echo may be. It covers a round trip on a slow network, and some lost heartbeats.
-const ECHO: u64 = 10 * BEAT;
+pub(crate) const ECHO: u64 = 10 * BEAT;
 /// How long somebody may still be there, behind a network that loses many messages.
 pub const MAYBE_THERE: u64 = 20 * BEAT;
 
@@ -32,6 +32,8 @@ struct Heard {
     at: Option<u64>,
     /// When it sent its newest heartbeat, by its own clock.
     sent: u64,
+    /// When that heartbeat came.
+    sent_came: u64,
     /// When the newest heartbeat of this peer was sent that it has echoed.
     echoed: Option<u64>,
     beat: Beat,
@@ -47,10 +49,13 @@ impl Liveness {
         let echoed =
             if beat.protocol == FIRST_PROTOCOL { Some(now) } else { echo.heard.filter(|sent| *sent <= now) };
         let at = echoed.filter(|sent| now < sent + ECHO).map(|_| now);
+        // The clock of a peer may be behind after a restart.
+        let newer = before.filter(|before| before.sent > echo.sent && now < before.sent_came + ECHO);
         let heard = Heard {
             called: now,
             at: at.or_else(|| before?.at),
-            sent: before.map_or(echo.sent, |before| before.sent.max(echo.sent)),
+            sent: newer.map_or(echo.sent, |newer| newer.sent),
+            sent_came: newer.map_or(now, |newer| newer.sent_came),
             echoed: echoed.max(before.and_then(|before| before.echoed)),
             beat,
             view,
@@ -66,7 +71,7 @@ impl Liveness {
     #[must_use]
     pub fn echo(&self, peer: PeerId, now: u64) -> Echo {
         let heard = self.heard.get(&peer).filter(|heard| now < heard.called + ECHO);
-        Echo { sent: now, heard: heard.map(|heard| heard.sent) }
+        Echo { sent: now, heard: heard.map(|heard| heard.sent), ..Echo::default() }
     }
 
     /// A peer has been asleep: it judges nobody by the time in which it heard nothing.
@@ -166,7 +171,12 @@ mod tests {
     fn a_few_lost_heartbeats_do_not_make_a_peer_the_last_one() {
         for (leaves, silence) in [(true, THERE), (false, MAYBE_THERE)] {
             let mut company = Liveness::default();
-            company.beat(Beat { leaves, ..OTHER }, Echo { sent: 0, heard: Some(0) }, None, 0);
+            company.beat(
+                Beat { leaves, ..OTHER },
+                Echo { sent: 0, heard: Some(0), ..Echo::default() },
+                None,
+                0,
+            );
             company.forget(&BTreeSet::new(), silence - 1);
             assert_eq!([silence - 1, silence].map(|now| company.is_last(1, now)), [false, true]);
         }
@@ -179,9 +189,9 @@ mod tests {
             [(None, false), (Some(now - ECHO), false), (Some(now + 1), false), (Some(now - BEAT), true)]
         {
             let mut company = Liveness::default();
-            company.beat(OTHER, Echo { sent: 7, heard }, None, now);
+            company.beat(OTHER, Echo { sent: 7, heard, ..Echo::default() }, None, now);
             assert_eq!((company.is_caller(2, now), company.is_there(2, now)), (true, is_there), "{heard:?}");
-            assert_eq!(company.echo(2, now), Echo { sent: now, heard: Some(7) });
+            assert_eq!(company.echo(2, now), Echo { sent: now, heard: Some(7), ..Echo::default() });
         }
     }
 

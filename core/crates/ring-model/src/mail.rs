@@ -29,6 +29,8 @@ pub struct Packet {
     pub channel: Bytes,
     /// Names the [`Outbox`]; a later one has a higher epoch, and counts from 0 again.
     pub epoch: u64,
+    /// The [token](crate::disk::lineage) of the receiver's start, if that has a disk. A later start must not get the messages again.
+    pub start: Option<u64>,
     /// The number of the oldest message that the sender still has.
     pub floor: u64,
     /// The number of the first message.
@@ -141,7 +143,15 @@ impl Outbox {
 
     fn packet(&self, first: u64, payloads: Payloads) -> Packet {
         let bytes = payloads.iter().map(weight).sum();
-        Packet { channel: self.channel.clone(), epoch: self.epoch, floor: self.floor, first, payloads, bytes }
+        Packet {
+            channel: self.channel.clone(),
+            epoch: self.epoch,
+            start: None,
+            floor: self.floor,
+            first,
+            payloads,
+            bytes,
+        }
     }
 
     fn drop_first(&mut self) {

@@ -12,16 +12,21 @@ use crate::data::page;
 use crate::data::record::{Key, Record};
 use crate::data::stamp::Stamp;
 use crate::data::store::LEAVES;
+use crate::disk::lineage::Marks;
 use crate::membership::layout::{Member, Tiers};
 use crate::membership::view::{View, ViewId};
 use crate::membership::vote::{Agreed, Ballot};
+use crate::timekeeper::Clocks;
 
 /// The version of the protocol that this peer speaks. It also speaks all earlier ones, and uses what a version adds only when
 /// [all members](super::peer::Peer::protocol) have that version.
-pub const PROTOCOL: u32 = 5;
+pub const PROTOCOL: u32 = 6;
 
 /// The first version with transient keys.
 pub const TRANSIENT_KEYS: u32 = 5;
+
+/// The first version in which a ring keeps [its own time](crate::timekeeper), and members have [disks](crate::disk).
+pub const OWN_TIME: u32 = 6;
 
 /// The oldest version that it speaks. Heartbeats of that version do not name it.
 pub const FIRST_PROTOCOL: u32 = 3;
@@ -50,7 +55,7 @@ pub struct Round {
 #[derive(Clone, Debug)]
 pub enum Body {
     /// A peer is there.
-    Beat(Beat, Echo),
+    Beat(Beat, Box<Echo>),
     /// This view was chosen.
     View(Arc<View>),
     /// Asks to run a command with state. This and the next six are of version 4.
@@ -129,6 +134,15 @@ pub enum Body {
 }
 
 impl Body {
+    /// Whether it belongs to the choice of a view.
+    #[must_use]
+    pub const fn is_vote(&self) -> bool {
+        matches!(
+            self,
+            Self::Prepare(_) | Self::Promise(..) | Self::Propose(..) | Self::Agree(_) | Self::Reject(_)
+        )
+    }
+
     /// That of the message that it carries, or else itself.
     #[must_use]
     pub fn content(&self) -> &Self {
@@ -227,13 +241,17 @@ impl Beat {
     }
 }
 
-/// The part of a heartbeat that shows whether messages pass in both directions.
+/// The part of a heartbeat that changes each time. It shows whether messages pass in both directions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Echo {
     /// When it was sent, by the clock of its sender.
     pub sent: u64,
     /// That time of the newest heartbeat that its sender has got from its receiver.
     pub heard: Option<u64>,
+    /// The clocks of its sender, unless that goes by its wall clock.
+    pub clocks: Option<Clocks>,
+    /// How far the disks of its sender and its receiver are.
+    pub marks: Marks,
 }
 
 /// When a ring gives up members that it cannot do without.

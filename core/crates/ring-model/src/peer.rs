@@ -4,6 +4,7 @@
 //! its own, so the same inputs always give the same outputs.
 
 mod commands;
+mod disk;
 mod evict;
 mod forget;
 mod heartbeat;
@@ -18,6 +19,7 @@ mod roster;
 mod serve;
 mod skew;
 mod tiers;
+mod time;
 mod transient;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -28,6 +30,8 @@ use bytes::Bytes;
 use self::commands::apply::Applying;
 pub use self::commands::copy::FLUSH;
 use self::commands::runner::Runner;
+use self::disk::Disk;
+use self::disk::witness::Witness;
 use self::evict::Eviction;
 use self::list::OpenListing;
 use self::membership::leave::Departure;
@@ -50,7 +54,6 @@ use super::{PartitionId, PeerId};
 use crate::commands::command::{Command, Order, Outcome, Reach, Results};
 use crate::commands::replaced::Replaced;
 use crate::commands::stateful::{Applied, Apply, Mode, Step, Stepped};
-use crate::commands::tenure::Tenures;
 use crate::data::pins::Pins;
 use crate::data::receipts::Receipts;
 use crate::data::record::{Key, Record};
@@ -62,6 +65,8 @@ use crate::membership::layout::{Member, Sizes, Tiers};
 use crate::membership::view::{View, ViewId};
 use crate::membership::vote::{Proposal, Voter};
 use crate::promises::Promises;
+pub use crate::timekeeper::Moment;
+use crate::timekeeper::{Now, Timekeeper};
 use ponos_model::limits::{RING_CALL, RING_PARTITIONS};
 
 /// How often a peer needs a tick, in milliseconds.
@@ -90,6 +95,8 @@ pub struct Rules {
     pub loss: Loss,
     /// Whether it only uses the ring: it never becomes a member, and holds no data.
     pub is_client: bool,
+    /// How many needless bytes the log on its disk may have in any case.
+    pub log_slack: usize,
 }
 
 impl Rules {
@@ -112,17 +119,9 @@ impl Default for Rules {
             evicts: false,
             loss: Loss::Proven,
             is_client: false,
+            log_slack: 1 << 20,
         }
     }
-}
-
-/// The time, in milliseconds.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Moment {
-    /// By a clock that only goes forward, evenly. No other peer knows it.
-    pub here: u64,
-    /// Since 1970, by the machine's clock, which somebody may set.
-    pub wall: u64,
 }
 
 /// What happens to a peer.
@@ -160,6 +159,8 @@ pub enum Input {
     Report(Report),
     /// The program wants to leave the ring: all that the peer has goes to others first.
     Leave,
+    /// The disk has flushed all batches up to this one.
+    Saved(u64),
 }
 
 /// What its driver is to do.
@@ -206,6 +207,12 @@ pub enum Output {
     Over,
     /// This incarnation of the peer is over: its clock was far ahead, and the ring has gone on without it. Begin another one.
     ClockWasAhead,
+    /// This incarnation is over before it was a member: an earlier one has this id, which is higher. Begin one with a higher id still.
+    Outranked(PeerId),
+    /// Append this batch to the log on the disk, and give the peer [`Input::Saved`] with its number.
+    Save(u64, Vec<crate::disk::Entry>),
+    /// The peer has ended: its disk is an old copy, or another process runs from a copy of it.
+    Stale,
 }
 
 /// A request under way.
@@ -222,9 +229,17 @@ struct Open {
 pub struct Peer {
     rules: Rules,
     me: Member,
-    now: Moment,
+    now: Now,
+    timekeeper: Timekeeper,
+    /// The ring whose time it has.
+    time_source: Option<PeerId>,
     clock: Clock,
     skew: Skew,
+    /// The peers whose messages it has lately ignored for their stamps: when, and how many milliseconds those were ahead.
+    skewed: BTreeMap<PeerId, (u64, i64)>,
+    disk: Option<Box<Disk>>,
+    witness: Witness,
+    was_member: bool,
     view: Option<Arc<View>>,
     /// Since when it hears others; none as long as it has not begun.
     awake: Option<u64>,
@@ -295,6 +310,8 @@ pub struct Peer {
     is_over: bool,
     own: VecDeque<Message>,
     out: Vec<Output>,
+    /// The outputs that have waited for the disk, and may leave with this step.
+    released: Vec<Output>,
 }
 
 impl Peer {
@@ -304,9 +321,15 @@ impl Peer {
         Self {
             rules,
             me,
-            now: Moment::default(),
+            now: Now::default(),
+            timekeeper: Timekeeper::default(),
+            time_source: None,
             clock: Clock::default(),
             skew: Skew::default(),
+            skewed: BTreeMap::new(),
+            disk: None,
+            witness: Witness::default(),
+            was_member: false,
             view: None,
             awake: None,
             woke: 0,
@@ -357,6 +380,7 @@ impl Peer {
             is_over: false,
             own: VecDeque::new(),
             out: Vec::new(),
+            released: Vec::new(),
         }
     }
 
@@ -383,20 +407,30 @@ impl Peer {
     /// Takes in what happens, and says what is to be done.
     pub fn step(&mut self, now: Moment, input: Input) -> Vec<Output> {
         if self.is_over {
-            return Vec::new();
+            return self.last_outputs(&input);
         }
-        let slept = now.here.saturating_sub(self.now.here + BEAT);
-        self.now = now;
-        if slept > 0 {
-            self.liveness.wake(slept);
-            self.links.direct.wake(slept);
-            self.woke = now.here;
-            self.forget_old_hints();
-            // Others may have run its keys meanwhile.
-            self.runner.tenures = Tenures::default();
-            self.review_contacts();
+        self.timekeeper.advance(now);
+        self.read_clocks();
+        self.awake.get_or_insert(self.now.here);
+        self.take_input(input);
+        self.continue_restoring();
+        loop {
+            if let Some(message) = self.own.pop_front() {
+                self.hear(self.me.id, message, true);
+            } else if let Some((request, result)) = self.runner.ended.pop_front() {
+                self.continue_key(request, result);
+            } else {
+                break;
+            }
         }
-        self.awake.get_or_insert(now.here);
+        self.pull();
+        self.save();
+        self.reroute();
+        std::mem::take(&mut self.out)
+    }
+
+    fn take_input(&mut self, input: Input) {
+        let Some(input) = self.unless_restoring(input) else { return };
         match input {
             Input::Tick => self.tick(),
             Input::Message(from, message) => self.receive(from, message),
@@ -413,25 +447,15 @@ impl Peer {
             Input::AskForAck(to, channel) => self.ask_for_ack(to, &channel),
             Input::Announce(entry) => self.announce(entry),
             Input::Lost(peers) => self.evidence.declared.extend(peers),
-            Input::Report(report) => self.evidence.report = report,
+            Input::Report(report) => self.take_report(report),
             Input::Leave => self.leave(),
+            Input::Saved(batch) => self.take_saved(batch),
         }
-        loop {
-            if let Some(message) = self.own.pop_front() {
-                self.hear(self.me.id, message, true);
-            } else if let Some((request, result)) = self.runner.ended.pop_front() {
-                self.continue_key(request, result);
-            } else {
-                break;
-            }
-        }
-        self.pull();
-        self.reroute();
-        std::mem::take(&mut self.out)
     }
 
     fn tick(&mut self) {
         self.renew_lease();
+        self.review_time();
         self.evict();
         let hello = self.hello();
         // Others wait for what is new: that a peer leaves, or has got all that it owns.
@@ -444,6 +468,9 @@ impl Peer {
             self.has_updates = false;
             self.govern();
         }
+        if self.is_restoring() {
+            return;
+        }
         self.review_tenures();
         self.review_contacts();
         self.review_mail();
@@ -455,22 +482,28 @@ impl Peer {
         self.answer_claims(due);
         self.repair();
         self.forget();
+        self.compact(1);
         self.go();
     }
 
     fn hear(&mut self, from: PeerId, message: Message, is_direct: bool) {
         let (mine, theirs) = (self.view_id(), message.view);
-        let verdict = self.check_clock(from, &message);
+        if !self.can_take(&message.body) {
+            return;
+        }
+        let has_clocks = self.take_clocks(from, &message);
+        let verdict = if has_clocks { Verdict::Accepted } else { self.check_clock(from, &message) };
         match message.body {
             // A peer with a wrong clock still has to learn that the ring has gone on.
             Body::Beat(..) if verdict == Verdict::Skewed && theirs < mine => {}
             _ if verdict != Verdict::Accepted => return,
             Body::Beat(beat, echo) => {
                 if is_direct {
-                    self.links.direct.beat(beat, echo, theirs, self.now.here);
+                    self.links.direct.beat(beat, *echo, theirs, self.now.here);
                 }
-                self.take_beat(from, beat, echo, theirs);
+                self.take_beat(from, beat, *echo, theirs);
             }
+            Body::View(view) if !self.has_time_for(&view) => return,
             Body::View(view) => return self.take_view(view),
             Body::Apply(apply) => return self.take_apply(from, apply),
             Body::Applied(applied) => return self.take_applied(from, applied),
@@ -516,14 +549,14 @@ impl Peer {
     fn send(&mut self, to: PeerId, body: Body) {
         let message = self.message(body);
         if to == self.me.id {
-            self.own.push_back(message);
+            self.send_to_itself(message);
         } else {
             self.out.push(Output::Send(to, message));
         }
     }
 
     fn message(&self, body: Body) -> Message {
-        Message { view: self.view_id(), stamp: self.clock.now(self.now.wall), body }
+        Message { view: self.view_id(), stamp: self.clock.now(self.now.time), body }
     }
 
     fn view_id(&self) -> Option<ViewId> {
@@ -554,9 +587,15 @@ impl Peer {
         }
         let stored = self.partitions.entry(partition).or_default();
         if let Some(older) = stored.replaced(key, &record) {
-            self.replaced.add(key, older, self.clock.now(self.now.wall).ms());
+            self.replaced.add(key, older, self.clock.now(self.now.time).ms());
+            if let Some((disk, ledger)) = self.disk.as_mut().zip(self.replaced.get(key)) {
+                disk.journal.add(crate::disk::Entry::Ledger(key.clone(), ledger.clone()));
+            }
         }
         let is_new = stored.put(key, record, self.now.here);
+        if is_new {
+            self.save_key(partition, key);
+        }
         if self.view.as_ref().is_none_or(|view| !view.owns(self.me.id, partition)) {
             self.strays.entry(partition).or_insert(self.now.here);
         }

@@ -70,6 +70,12 @@ pub struct Promises {
 }
 
 impl Promises {
+    /// Those of an owner that may have promised any ballot up to this one.
+    #[must_use]
+    pub fn after(forgotten: Ballot) -> Self {
+        Self { forgotten, ..Self::default() }
+    }
+
     /// A claim has come. It gets no answer as long as it waits.
     pub fn claim(&mut self, claim: Claim, now: u64) -> Vec<Answer> {
         let hash = stable(&claim.key);

@@ -59,6 +59,8 @@ pub struct Sync {
     me: PeerId,
     /// The number of the newest layout in which each partition was synced. It is a list, because each tick reads all of it.
     synced: Vec<Option<u64>>,
+    /// How often that list has changed.
+    changes: u64,
     /// Those that it has pulled each partition from, in this view.
     got: BTreeMap<PartitionId, BTreeSet<PeerId>>,
     pulls: BTreeMap<(PartitionId, PeerId), Cursor>,
@@ -79,6 +81,7 @@ impl Sync {
         Self {
             me,
             synced: Vec::new(),
+            changes: 0,
             got: BTreeMap::new(),
             pulls: BTreeMap::new(),
             wanted: BTreeSet::new(),
@@ -86,6 +89,24 @@ impl Sync {
             given: BTreeMap::new(),
             loaded: 0,
         }
+    }
+
+    /// A peer that has [synced](Self::synced) these layouts.
+    #[must_use]
+    pub fn restored(me: PeerId, synced: Vec<Option<u64>>) -> Self {
+        Self { synced, ..Self::new(me) }
+    }
+
+    /// For each partition, the newest layout in which it was synced.
+    #[must_use]
+    pub fn synced(&self) -> &[Option<u64>] {
+        &self.synced
+    }
+
+    /// A number that changes with those.
+    #[must_use]
+    pub const fn changes(&self) -> u64 {
+        self.changes
     }
 
     /// A peer gets its first view. If it has owned a partition since the ring began, it has what there was then: nothing.
@@ -102,6 +123,7 @@ impl Sync {
         let at = usize::from(partition);
         self.synced.resize(self.synced.len().max(at + 1), None);
         self.synced[at] = Some(layout);
+        self.changes += 1;
     }
 
     /// Another view has begun. What others had they may have dropped, if they were away for some views.

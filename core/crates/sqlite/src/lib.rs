@@ -15,6 +15,7 @@ mod gathering;
 mod header;
 mod lock_file;
 mod path;
+mod ring_log;
 mod rows;
 mod run;
 mod sibling;
@@ -23,6 +24,7 @@ mod threads;
 mod writer;
 
 pub use database::Database;
+pub use ring_log::RingLog;
 pub use threads::Sqlite;
 
 const LOG_TARGET: &str = "ponos::engine::sqlite";

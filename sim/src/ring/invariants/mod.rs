@@ -15,6 +15,7 @@ mod lent_values_expire;
 mod limits_hold;
 mod losses_are_gaps;
 mod losses_are_reported_first;
+mod outputs_wait_for_disks;
 mod partial_splits_settle;
 mod peers_agree;
 mod siblings_are_kept;
@@ -56,7 +57,7 @@ impl Seen<'_> {
         }
         let is_lost =
             |partition| self.history.reported.values().any(|reported| reported.contains(&partition));
-        keys.retain(|key, _| !self.case.has_registry || !is_lost(self.case.rules.sizes.partition(key)));
+        keys.retain(|key, _| !self.case.loses_pods() || !is_lost(self.case.rules.sizes.partition(key)));
         keys
     }
 }
@@ -67,6 +68,7 @@ const ALWAYS: &[Invariant] = &[
     ("values are kept", values_are_kept::check),
     ("writes are kept", writes_are_kept::check),
     ("siblings are kept", siblings_are_kept::check),
+    ("outputs wait for disks", outputs_wait_for_disks::check),
     ("peers agree", peers_agree::check),
     ("acks are distinct", acks_are_distinct::check),
     ("hints are dropped", hints_are_dropped::check),

@@ -5,12 +5,20 @@ use std::collections::BTreeMap;
 
 use ponos::model::ring::data::stamp::Version;
 
-use super::super::history::{Act, Call, Found, Outcome, Way};
+use super::super::fault::Fault;
+use super::super::history::{Act, Call, EPOCH, Found, Outcome, Way};
 use super::{Breaks, Seen};
 
 /// Whether `last` is a later change of this write, with the lower version that it gets when its peer returns to the ring.
+/// The guarantees in `docs/guarantees.md` allow that.
 fn is_changed_in_a_split(written: Version, last: Version) -> bool {
     last.change > written.change && last == Version { change: last.change, ..written }.after_a_split()
+}
+
+/// Whether a write may be only a hint at a power cut that outlasts hints.
+fn may_lapse(seen: &Seen<'_>, call: &Call) -> bool {
+    let outlasts = |(at, fault): &(u64, Fault)| matches!(fault, Fault::PowerCut(_, time) if *time >= seen.case.rules.max_delay() && *at >= call.began);
+    Way::of(call.key) == Way::Loose && seen.case.faults.iter().any(outlasts)
 }
 
 pub(super) fn check(seen: &Seen<'_>) -> Breaks {
@@ -24,7 +32,8 @@ pub(super) fn check(seen: &Seen<'_>) -> Breaks {
     for call in calls {
         let has_one_value = !matches!(Way::of(call.key), Way::Beside | Way::LooseBeside);
         let is_before = last.get(&call.key).is_some_and(|last| call.ended < Some(last.began));
-        if let Some(written) = call.written().filter(|_| has_one_value && is_before) {
+        if let Some(written) = call.written().filter(|_| has_one_value && is_before && !may_lapse(seen, call))
+        {
             let known = newest.entry(call.key).or_insert((written, call.act));
             *known = if written.version > known.0.version { (written, call.act) } else { *known };
         }
@@ -35,6 +44,10 @@ pub(super) fn check(seen: &Seen<'_>) -> Breaks {
         Outcome::Done(Some(last)) if is_changed_in_a_split(written.version, last.version) => false,
         // Of two deletions any will do. A changed value gets a lower version when its ring meets an older one, and is still the write.
         Outcome::Done(Some(last)) => last.version < written.version && last.value != written.value,
+        // Only after hours without power is a run long enough to forget a deletion.
+        Outcome::Done(None) if written.value.is_none() => {
+            EPOCH + last[key].began < written.version.stamp.ms() + seen.case.rules.remember
+        }
         _ => true,
     });
     lost.map(|(key, (written, _))| format!("key {key} had {written:?}, and has {:?}", last[&key])).collect()

@@ -30,6 +30,7 @@ const KNOWN: &[&str] = &[
     "start_when_down",
     "max_value",
     "max_memory",
+    "data_dir",
     "ca",
     "cert",
     "key",
@@ -111,6 +112,8 @@ pub struct PeerUrl {
     pub tls_name: Option<String>,
     /// Whether the URL names `copies`, and `partitions`: then a ring that has others is reported.
     pub names_sizes: (bool, bool),
+    /// The folder in which the peer keeps its data (`data_dir`). A client has none, so it can take the URL of a peer.
+    pub data_dir: Option<PathBuf>,
     pub role: Role,
 }
 
@@ -177,7 +180,10 @@ impl PeerUrl {
             "lost",
             &[("proven", Lost::Proven), ("registry", Lost::Registry), ("silent", Lost::Silent)],
         )?;
-        let lost_after = parameters.duration("lost_after")?.unwrap_or(Duration::from_secs(30));
+        let data_dir = parameters.text("data_dir").filter(|_| role == Role::Peer).map(folder).transpose()?;
+        // A peer with a disk is worth waiting for: a reboot takes minutes.
+        let default_lost_after = Duration::from_secs(if data_dir.is_some() { 600 } else { 30 });
+        let lost_after = parameters.duration("lost_after")?.unwrap_or(default_lost_after);
         if lost_after < Duration::from_secs(3) {
             return Err(Error::invalid(
                 "lost_after must be 3s at least: shorter silences happen in a healthy ring",
@@ -212,6 +218,7 @@ impl PeerUrl {
             evicts,
             tls_name,
             names_sizes: (parameters.text("copies").is_some(), parameters.text("partitions").is_some()),
+            data_dir,
             role,
         })
     }
@@ -225,6 +232,25 @@ fn choice<T: Copy>(parameters: &Parameters<'_>, name: &str, choices: &[(&str, T)
         let words: Vec<&str> = choices.iter().map(|(word, _)| *word).collect();
         Error::invalid(format!("{name}={text:?} must be one of {}", words.join(", ")))
     })
+}
+
+fn folder(text: &str) -> Result<PathBuf> {
+    match text.trim() {
+        // An unset variable must not give a ring that keeps nothing.
+        "" => Err(Error::invalid(
+            "data_dir is empty: name a folder, such as data_dir=/var/lib/ponos, or leave it out",
+        )),
+        path if path.starts_with('~')
+            || path.contains("$(")
+            || path.contains("${")
+            || path.starts_with('$') =>
+        {
+            Err(Error::invalid(format!(
+                "data_dir={path:?} has a ~ or a variable that nothing has expanded: write the whole path"
+            )))
+        }
+        path => Ok(path.into()),
+    }
 }
 
 fn max_memory(text: &str) -> Result<usize> {
@@ -372,6 +398,9 @@ mod tests {
             ("lost_after=1s", "3s at least"),
             ("evict=lru&max_memory=1GB", "one of none, oldest"),
             ("evict=oldest", "needs max_memory"),
+            ("data_dir=", "name a folder"),
+            ("data_dir=~/ring", "write the whole path"),
+            ("data_dir=/data/$(POD_NAME)", "write the whole path"),
             ("tls_name=ring", "needs ca"),
             ("start_when_down=true", "is for clients"),
         ] {

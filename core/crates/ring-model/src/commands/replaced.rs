@@ -47,6 +47,17 @@ impl Replaced {
         self.forget(now);
     }
 
+    /// The encoded ledger of a key.
+    #[must_use]
+    pub fn get(&self, key: &Key) -> Option<&Bytes> {
+        self.ledgers.get(key).map(|(_, ledger)| ledger)
+    }
+
+    /// All encoded ledgers.
+    pub fn iter(&self) -> impl Iterator<Item = (&Key, &Bytes)> {
+        self.ledgers.iter().map(|(key, (_, ledger))| (key, ledger))
+    }
+
     /// The record of a key, with the replaced ledger added to its own.
     #[must_use]
     pub fn added_to(&self, key: &Key, record: Record) -> Record {

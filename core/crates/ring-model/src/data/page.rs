@@ -10,6 +10,9 @@ use crate::membership::layout::Sizes;
 /// About how many bytes a page has at most.
 const FULL: usize = 1 << 20;
 
+/// A page ends after the partition in which it has passed over this many records. So the peer can answer others in between.
+const MAX_SCANNED_RECORDS: usize = 16_384;
+
 /// A position among all keys: behind this key of a partition.
 pub type KeyPosition = (PartitionId, Key);
 
@@ -49,9 +52,14 @@ impl Wanted {
         R: Iterator<Item = &'a StoredRecord>,
     {
         let (mut page, mut bytes) = (Page::default(), 0);
+        let mut scanned = 0;
         for (partition, records) in partitions {
+            if scanned >= MAX_SCANNED_RECORDS {
+                return Page { next: Some((partition, Key::new())), ..page };
+            }
             let is_behind = |key: &[u8]| (partition, key) > (self.after.0, &self.after.1[..]);
             let mut found: Vec<_> = records
+                .inspect(|_| scanned += 1)
                 .filter(|stored| stored.key().starts_with(&self.prefix) && is_behind(stored.key()))
                 .collect();
             found.sort_by_key(|stored| stored.key());

@@ -14,20 +14,33 @@ use crate::PartitionId;
 #[derive(Clone, Debug, Default)]
 pub struct Pins(BTreeMap<(PartitionId, u64), Pin>);
 
+/// The pin of one key.
 #[derive(Clone, Copy, Debug)]
-struct Pin {
-    oldest_write: Stamp,
+pub struct Pin {
+    /// The oldest write that it keeps.
+    pub oldest_write: Stamp,
     /// When the last write came, by the clock of this peer.
-    renewed: u64,
+    pub renewed: u64,
 }
 
 impl Pins {
     /// Pins the values of a key that were `written` at this time or later.
-    pub fn add(&mut self, partition: PartitionId, key: &[u8], written: Stamp, now: u64) {
+    pub fn add(&mut self, partition: PartitionId, key: &[u8], written: Stamp, now: u64) -> Pin {
         let pin =
             self.0.entry((partition, stable(key))).or_insert(Pin { oldest_write: written, renewed: now });
         pin.oldest_write = pin.oldest_write.min(written);
         pin.renewed = now;
+        *pin
+    }
+
+    /// Replaces the pin of the key with this hash.
+    pub fn insert(&mut self, partition: PartitionId, hash: u64, pin: Pin) {
+        self.0.insert((partition, hash), pin);
+    }
+
+    /// The pins of a partition, with the hashes of their keys.
+    pub fn of(&self, partition: PartitionId) -> impl Iterator<Item = (u64, Pin)> {
+        self.0.range((partition, u64::MIN)..=(partition, u64::MAX)).map(|((_, hash), pin)| (*hash, *pin))
     }
 
     /// The time of a key's oldest pinned write.

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::agreement::{Ballot, ChangeId, Changes, Proposal};
-use super::siblings::Siblings;
+use super::siblings::{Sibling, Siblings};
 use super::stamp::{Stamp, Version};
 
 /// How many changes a record names that it comes from. Who asks later whether a change was done may not find out.
@@ -72,6 +72,16 @@ impl Record {
             Some(_) => self.clone(),
             None => Self::plain(version(self.version), self.value.clone(), self.expires),
         }
+    }
+
+    /// The same record with its deadlines so many milliseconds later. It must not have a change that may follow it.
+    #[must_use]
+    pub fn postponed(self, ms: i64) -> Self {
+        let later = |deadline: Option<u64>| deadline.map(|deadline| deadline.saturating_add_signed(ms));
+        let Some(siblings) = self.siblings() else { return Self { expires: later(self.expires), ..self } };
+        let values =
+            siblings.values().iter().map(|value| Sibling { expires: later(value.expires), ..value.clone() });
+        Self::beside(Siblings::restore(values.collect(), siblings.seen().clone()))
     }
 
     /// What becomes of it and another one for its key, if both can have several values. Of others the later one counts.

@@ -123,6 +123,12 @@ pub struct Written {
 }
 
 impl Written {
+    /// That of a peer which has forgotten what it has written up to this time.
+    #[must_use]
+    pub fn after(forgotten: Stamp) -> Self {
+        Self { forgotten, since: forgotten.plus(1), ..Self::default() }
+    }
+
     /// A key is written now. All that the peer has written to it since the beginning of this span is this write.
     pub fn write(&mut self, key: u64, now: Version) -> Span {
         if now.stamp >= Stamp::at(self.since.ms() + NEW) {

@@ -146,38 +146,44 @@ impl FromStr for Version {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Clock {
     last: Stamp,
-    /// The latest time that the machine's clock has shown: peers whose clocks are set back together still accept each other's stamps.
+    /// The latest time that it was given: peers that go by wall clocks which are set back together still accept each other's stamps.
     latest: u64,
 }
 
 impl Clock {
-    /// A new stamp. `wall` is what the machine's clock shows.
-    pub fn next(&mut self, wall: u64) -> Stamp {
-        self.latest = self.latest.max(wall);
-        self.last = Stamp(self.last.0 + 1).max(Stamp::at(wall));
+    /// A clock whose stamps are all above this one.
+    #[must_use]
+    pub const fn after(last: Stamp) -> Self {
+        Self { last, latest: 0 }
+    }
+
+    /// A new stamp. `time` is the ring's time.
+    pub fn next(&mut self, time: u64) -> Stamp {
+        self.latest = self.latest.max(time);
+        self.last = Stamp(self.last.0 + 1).max(Stamp::at(time));
         self.last
     }
 
     /// The version of a new write by this peer.
-    pub fn version(&mut self, wall: u64, by: PeerId) -> Version {
-        Version { stamp: self.next(wall), by, change: 0 }
+    pub fn version(&mut self, time: u64, by: PeerId) -> Version {
+        Version { stamp: self.next(time), by, change: 0 }
     }
 
     /// The time, as far as it is known here.
     #[must_use]
-    pub fn now(&self, wall: u64) -> Stamp {
-        self.last.max(Stamp::at(wall))
+    pub fn now(&self, time: u64) -> Stamp {
+        self.last.max(Stamp::at(time))
     }
 
-    /// Whether its stamps are too far ahead of the machine's clock, because that was set back.
+    /// Whether its stamps are too far ahead of the time, because a wall clock was set back.
     #[must_use]
-    pub const fn is_ahead(&self, wall: u64) -> bool {
-        self.last.ms() > wall + AHEAD
+    pub const fn is_ahead(&self, time: u64) -> bool {
+        self.last.ms() > time + AHEAD
     }
 
     /// Takes in a stamp of another. Whether it is credible: else one wrong clock would set those of all.
-    pub fn hear(&mut self, stamp: Stamp, wall: u64) -> bool {
-        self.latest = self.latest.max(wall);
+    pub fn hear(&mut self, stamp: Stamp, time: u64) -> bool {
+        self.latest = self.latest.max(time);
         let is_credible = stamp.ms() <= self.latest + AHEAD;
         if is_credible {
             self.last = self.last.max(stamp);

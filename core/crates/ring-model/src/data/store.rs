@@ -28,6 +28,8 @@ pub struct Partition {
     bytes: usize,
     /// No value expires before this time.
     expires: u64,
+    /// A Bloom filter of the stores that it has had keys of.
+    stores: u64,
 }
 
 /// About how many bytes a record takes beside its key and its values.
@@ -35,7 +37,14 @@ const OWN: usize = 128;
 
 impl Default for Partition {
     fn default() -> Self {
-        Self { records: Table::default(), leaves: [0; LEAVES], changed: 0, bytes: 0, expires: u64::MAX }
+        Self {
+            records: Table::default(),
+            leaves: [0; LEAVES],
+            changed: 0,
+            bytes: 0,
+            expires: u64::MAX,
+            stores: 0,
+        }
     }
 }
 
@@ -43,6 +52,13 @@ impl Default for Partition {
 #[must_use]
 pub const fn leaf(hash: u64) -> usize {
     (hash / SPAN) as usize
+}
+
+/// The bit of the store that a key or a prefix begins with; all bits if it names none. The name of a store ends at a byte below 2, and
+/// the byte in front of it may be a tier.
+fn store_bit(key: &[u8]) -> u64 {
+    let end = key.iter().skip(1).position(|byte| *byte < 2);
+    end.map_or(u64::MAX, |end| 1 << (stable(&key[..end + 2]) % u64::from(u64::BITS)))
 }
 
 fn term(hash: u64, (version, ballot): Rank) -> u64 {
@@ -98,6 +114,9 @@ impl Partition {
         if is_known {
             return false;
         }
+        if before.is_none() {
+            self.stores |= store_bit(key);
+        }
         let record = merged.unwrap_or(record);
         let sum = &mut self.leaves[leaf(hash)];
         let old = before.map_or(0, |rank| term(hash, rank));
@@ -108,6 +127,24 @@ impl Partition {
         self.records.insert(hash, stored);
         self.changed = now;
         true
+    }
+
+    /// The stored form of that record.
+    #[must_use]
+    pub fn stored(&self, key: &Key) -> Option<&StoredRecord> {
+        self.records.get(stable(key), key)
+    }
+
+    /// Whether it may have a key that begins like this.
+    #[must_use]
+    pub fn may_have(&self, prefix: &[u8]) -> bool {
+        self.stores & store_bit(prefix) != 0
+    }
+
+    /// The bytes of its keys and values.
+    #[must_use]
+    pub const fn payload_bytes(&self) -> usize {
+        self.bytes - OWN * self.len()
     }
 
     /// When it was changed last.
@@ -141,7 +178,7 @@ impl Partition {
 
     /// How many records there are, those of deleted keys included.
     #[must_use]
-    pub fn len(&self) -> usize {
+    pub const fn len(&self) -> usize {
         self.records.len()
     }
 
@@ -153,7 +190,7 @@ impl Partition {
 
     /// Whether there is none.
     #[must_use]
-    pub fn is_empty(&self) -> bool {
+    pub const fn is_empty(&self) -> bool {
         self.records.is_empty()
     }
 

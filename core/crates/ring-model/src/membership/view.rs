@@ -41,6 +41,8 @@ pub struct View {
     losses: Losses,
     /// Members that are silent, and that the hand-over does not wait for in tiers with fewer copies.
     absent: BTreeSet<PeerId>,
+    /// Members whose memory is on a disk. A peer before protocol 6 leaves them out when it passes the view on.
+    disks: BTreeSet<PeerId>,
 }
 
 /// The partitions that may have lost acknowledged writes, each with the number of the first layout that lacks them. So a peer that has
@@ -83,7 +85,15 @@ impl View {
         new: Option<Layout>,
         losses: Losses,
     ) -> Self {
-        Self { id, lost, old: Arc::new(old), new: new.map(Arc::new), losses, absent: BTreeSet::new() }
+        Self {
+            id,
+            lost,
+            old: Arc::new(old),
+            new: new.map(Arc::new),
+            losses,
+            absent: BTreeSet::new(),
+            disks: BTreeSet::new(),
+        }
     }
 
     /// The next view, in which partitions move to the layout of these members. If some were moving already, that ends: nobody has
@@ -118,6 +128,18 @@ impl View {
     pub fn skipping(mut self, absent: impl IntoIterator<Item = PeerId>) -> Self {
         self.absent.extend(absent);
         self
+    }
+
+    /// The same view, in which these members have disks.
+    #[must_use]
+    pub fn with_disks(self, disks: BTreeSet<PeerId>) -> Self {
+        Self { disks, ..self }
+    }
+
+    /// The members that are known to have disks.
+    #[must_use]
+    pub const fn disks(&self) -> &BTreeSet<PeerId> {
+        &self.disks
     }
 
     /// The members that they do not wait for.
@@ -183,7 +205,15 @@ impl View {
     pub fn settled(&self) -> Self {
         let (old, mut losses) = (self.newest().clone(), self.losses.clone());
         losses.extend(self.losing().map(|partition| (partition, old.number())));
-        Self { id: self.after(1), lost: BTreeSet::new(), old, new: None, losses, absent: BTreeSet::new() }
+        Self {
+            id: self.after(1),
+            lost: BTreeSet::new(),
+            old,
+            new: None,
+            losses,
+            absent: BTreeSet::new(),
+            disks: self.disks.clone(),
+        }
     }
 
     /// The partitions that may have lost writes.
@@ -235,6 +265,14 @@ impl View {
     #[must_use]
     pub fn members(&self) -> BTreeSet<PeerId> {
         self.layouts().flat_map(|layout| layout.members()).map(|member| member.id).collect()
+    }
+
+    /// Whether these peers are most members of the older layout, or all whose memory is not lost.
+    #[must_use]
+    pub fn has_majority(&self, peers: &BTreeSet<PeerId>) -> bool {
+        let voters = self.old.members();
+        let left = voters.iter().map(|voter| voter.id).filter(|id| !self.is_lost(*id));
+        left.clone().filter(|id| peers.contains(id)).count() >= majority(voters.len()).min(left.count())
     }
 
     /// Whether a peer is a member of one of its layouts.

@@ -26,8 +26,10 @@ pub type Agreed = Option<(Ballot, Arc<View>)>;
 /// A member that votes on the view after its own. It starts again with each view.
 #[derive(Clone, Debug, Default)]
 pub struct Voter {
-    promised: Ballot,
-    agreed: Agreed,
+    /// The highest ballot that it has promised.
+    pub promised: Ballot,
+    /// The last proposal that it has agreed to.
+    pub agreed: Agreed,
 }
 
 impl Voter {

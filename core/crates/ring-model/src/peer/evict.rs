@@ -23,6 +23,13 @@ pub(super) struct Eviction {
     evicted: u64,
 }
 
+impl Eviction {
+    /// After a start from a disk, whose log may still have evicted records.
+    pub(super) fn sweep_again(&mut self, partitions: Vec<PartitionId>) {
+        self.unswept = partitions;
+    }
+}
+
 impl Peer {
     /// How many records it has evicted.
     #[must_use]
@@ -45,6 +52,7 @@ impl Peer {
             let is_spent = self.is_evicted(&stored) || (is_evicted && stored.version < record.version);
             if let Some(records) = self.partitions.get_mut(&partition).filter(|_| is_spent) {
                 records.remove_if(key, |_| true);
+                self.save_key(partition, key);
             }
         }
         !is_evicted
@@ -101,7 +109,7 @@ impl Peer {
                 first.map(|records| (written(records.rank(), self.rules.max_delay()), weigh(records))),
             );
         }
-        sample.retain(|(stamp, _)| *stamp <= self.clock.now(self.now.wall));
+        sample.retain(|(stamp, _)| *stamp <= self.clock.now(self.now.time));
         sample.sort_unstable();
         let (wanted, mut freed) = (bytes - most / 10 * 9, 0);
         let enough = sample.iter().find(|(_, size)| {
@@ -131,6 +139,7 @@ mod tests {
     use crate::membership::layout::Member;
     use crate::membership::placement::Seat;
     use crate::membership::quorum::Level;
+    use crate::timekeeper::Now;
     use ponos_model::map::op;
 
     #[test]
@@ -145,7 +154,7 @@ mod tests {
             let options = Options { level: Level::Quorum, sloppy: false, patience: 1_000 };
             let incr = || Input::Call(1, "n".into(), Op::Change(change.clone()), options);
             peer.step(at(1_000), incr());
-            peer.now = at(1_100);
+            peer.now = Now { here: 1_100, time: at(1_100).wall };
             peer.call(1, "n".into(), Op::Change(change.clone()), options);
             for _ in 0..messages {
                 peer.own.pop_front().into_iter().for_each(|message| peer.receive(1, message));

@@ -2,7 +2,6 @@
 
 use super::super::PartitionId;
 use super::Peer;
-use crate::data::pins::Pins;
 use crate::data::stamp::Stamp;
 use crate::data::store::Partition;
 use crate::liveness::MAYBE_THERE;
@@ -19,18 +18,19 @@ impl Peer {
         let Some(view) = self.view.clone() else { return };
         // After that time, their writes are too old to be read.
         self.receipts.retain(|_, receipts| self.now.here < receipts.heard + self.rules.remember);
-        self.replaced.forget(self.clock.now(self.now.wall).ms());
+        self.replaced.forget(self.clock.now(self.now.time).ms());
         self.review_transient();
         let most = if self.bytes() > self.rules.max_memory / 10 * 9 { URGENT } else { MANY };
         let mut looked = 0;
         while looked < most
             && let Some(partition) = self.unseen.pop()
         {
+            self.drop_old_hints(partition);
             let Some(mut records) = self.partitions.remove(&partition) else { continue };
             looked += records.len();
-            if records.has_expired(self.clock.now(self.now.wall)) {
-                // With a stamp that the clock keeps: if the machine's clock is set back, these values stay expired.
-                records.drop_expired(self.clock.next(self.now.wall), |key| self.transient.drops(key));
+            if records.has_expired(self.clock.now(self.now.time)) {
+                // With a stamp that the clock keeps: if the time is set back, these values stay expired.
+                records.drop_expired(self.clock.next(self.now.time), |key| self.transient.drops(key));
             }
             if self.keeps(&view, partition, &mut records) {
                 self.partitions.insert(partition, records);
@@ -38,6 +38,7 @@ impl Peer {
             } else {
                 self.strays.remove(&partition);
                 self.pins.release(partition, u64::MAX);
+                self.save_partition(partition);
             }
         }
     }
@@ -60,11 +61,26 @@ impl Peer {
 
     /// After a pause: messages come before the next tick, and no hint may get out that has become too old meanwhile.
     pub(super) fn forget_old_hints(&mut self) {
+        for partition in self.strays.keys().copied().collect::<Vec<_>>() {
+            self.drop_old_hints(partition);
+        }
+    }
+
+    /// Records are hints since their partition belongs to others, or since they came. They go also while partitions move.
+    fn drop_old_hints(&mut self, partition: PartitionId) {
+        if self.strays.get(&partition).is_some_and(|since| *since < self.oldest_hint().0) {
+            self.drop_old_records(partition);
+        }
+    }
+
+    /// Drops the records of a partition that could bring back a deleted key, unless they are pinned.
+    pub(super) fn drop_old_records(&mut self, partition: PartitionId) {
         let oldest = self.oldest_hint();
-        for (partition, since) in &self.strays {
-            if let Some(records) = self.partitions.get_mut(partition) {
-                drop_old_hints(*partition, records, *since, oldest, &self.pins);
-            }
+        let Some(records) = self.partitions.get_mut(&partition) else { return };
+        let before = records.root();
+        records.drop_old(oldest, |key| self.pins.oldest_write(partition, key));
+        if records.root() != before {
+            self.save_partition(partition);
         }
     }
 
@@ -72,19 +88,17 @@ impl Peer {
     /// here, and as a stamp.
     pub(super) fn oldest_hint(&self) -> (u64, Stamp) {
         let delay = self.rules.max_delay();
-        (self.now.here.saturating_sub(delay), Stamp::at(self.now.wall).minus(delay))
+        (self.now.here.saturating_sub(delay), Stamp::at(self.now.time).minus(delay))
     }
 
     /// Forgets what is old in a partition. Whether the rest is still needed.
     fn keeps(&self, view: &View, partition: PartitionId, records: &mut Partition) -> bool {
         let now = self.now.here;
-        if let Some(since) = self.strays.get(&partition) {
-            // Also while partitions move, however long that takes.
-            drop_old_hints(partition, records, *since, self.oldest_hint(), &self.pins);
+        if self.strays.contains_key(&partition) {
             return !records.is_empty() && !self.is_taken(view, partition, records);
         }
         if !view.is_moving() && self.turned + self.rules.remember < now {
-            let time = self.clock.now(self.now.wall);
+            let time = self.clock.now(self.now.time);
             let old = time.ms().saturating_sub(self.rules.remember);
             records.collect(time, old, self.sync.given(view.newest(), partition));
         }
@@ -94,18 +108,5 @@ impl Peer {
     /// Whether all owners have what is here of a partition.
     pub(super) fn is_taken(&self, view: &View, partition: PartitionId, records: &Partition) -> bool {
         !view.is_moving() && self.sync.given(view.newest(), partition) > records.changed()
-    }
-}
-
-/// Records are hints `since` their partition belongs to others, or since they came.
-fn drop_old_hints(
-    partition: PartitionId,
-    records: &mut Partition,
-    since: u64,
-    oldest: (u64, Stamp),
-    pins: &Pins,
-) {
-    if since < oldest.0 {
-        records.drop_old(oldest, |key| pins.oldest_write(partition, key));
     }
 }

@@ -43,12 +43,14 @@ impl Peer {
         let is_time = now % CALL < BEAT;
         if is_time || !peers.contains(&self.me.id) {
             let hello = Beat { announced: self.bulletin().version(), ..hello };
-            let message = self.message(Body::Beat(hello, Echo { sent: now, heard: None }));
+            let message = self
+                .message(Body::Beat(hello, self.with_clocks(Echo { sent: now, ..Echo::default() }, None)));
             self.out.push(Output::Announce(message));
         }
         if is_time {
             self.liveness.forget(&peers, now);
             self.links.direct.forget(&peers, now);
+            self.forget_marks(&peers);
         }
         peers.extend(self.liveness.callers(now).map(|beat| beat.member.id).chain([self.me.id]));
         // A member that leaves sees by this that the hand-over makes progress.
@@ -63,17 +65,24 @@ impl Peer {
         hello.announced = self.bulletin().version();
         let now = self.now.here;
         if peer == self.me.id {
-            return self.send(peer, Body::Beat(hello, Echo { sent: now, heard: Some(now) }));
+            let echo = Echo { sent: now, heard: Some(now), ..Echo::default() };
+            return self.send(peer, Body::Beat(hello, Box::new(echo)));
         }
-        self.send(peer, Body::Beat(hello, self.links.direct.echo(peer, now)));
+        self.send(peer, Body::Beat(hello, self.with_clocks(self.links.direct.echo(peer, now), Some(peer))));
         self.probe_indirectly(peer, hello);
+    }
+
+    /// The echo for a peer, or for any, with the clocks and marks of this one.
+    pub(super) fn with_clocks(&self, echo: Echo, peer: Option<PeerId>) -> Box<Echo> {
+        Box::new(Echo { clocks: self.timekeeper.clocks(), marks: self.marks_for(peer), ..echo })
     }
 
     /// Takes in a heartbeat. A new caller gets its echo at once, so that both are there for each other after two round trips.
     pub(super) fn take_beat(&mut self, from: PeerId, beat: Beat, echo: Echo, theirs: Option<ViewId>) {
         let is_new = !self.liveness.is_caller(from, self.now.here);
         self.has_updates |= self.liveness.beat(beat, echo, theirs, self.now.here);
-        if is_new && from != self.me.id {
+        let awaits_marks = self.take_marks(from, echo.marks);
+        if (is_new || awaits_marks) && from != self.me.id {
             self.beat_to(from, self.hello());
         }
         if beat.leaves && theirs == self.view_id() {

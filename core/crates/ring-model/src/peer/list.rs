@@ -73,15 +73,16 @@ impl Peer {
         let own: Vec<_> = partitions.filter(|partition| view.owns(self.me.id, *partition)).collect();
         // Who lacks something would hide it from others.
         if own.iter().all(|partition| self.may_answer(*partition)) {
-            let records = own.into_iter().filter_map(|id| Some((id, self.partitions.get(&id)?.iter())));
-            let page = wanted.find(records);
+            let stored = own.into_iter().filter_map(|id| Some((id, self.partitions.get(&id)?)));
+            let stored = stored.filter(|(_, records)| records.may_have(&wanted.prefix));
+            let page = wanted.find(stored.map(|(id, records)| (id, records.iter())));
             self.send(from, Body::Listed(round, page));
         }
     }
 
     /// An owner has answered.
     pub(super) fn take_page(&mut self, from: PeerId, round: Round, page: Page) {
-        let now = self.clock.now(self.now.wall);
+        let now = self.clock.now(self.now.time);
         let Some(open) = self.listings.get_mut(&round.request) else { return };
         let Some(page) = open.listing.listed(from, round, page, now) else { return };
         let done = Done { page: Some(page), ..Done::default() };

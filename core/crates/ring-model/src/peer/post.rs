@@ -55,12 +55,18 @@ impl Peer {
 
     pub(super) fn ask_for_ack(&mut self, to: PeerId, channel: &[u8]) {
         if let Some(outbox) = self.outbox(to, channel).filter(|outbox| !outbox.is_empty() && self.hears(to)) {
-            self.send(to, Body::Mail(outbox.question()));
+            self.send_packet(to, outbox.question());
         }
     }
 
+    /// A peer has started again from its disk. Its new process must not get messages that the last one may have got.
+    pub(super) fn forget_mail_to(&mut self, peer: PeerId) {
+        self.post.outboxes.remove(&peer);
+    }
+
     /// Whether all peers that it reaches have its messages.
-    pub(super) fn is_mail_delivered(&self) -> bool {
+    #[must_use]
+    pub fn is_mail_delivered(&self) -> bool {
         let mut peers = self.post.outboxes.iter();
         peers.all(|(to, outboxes)| !self.is_in_touch(*to) || outboxes.values().all(Outbox::is_empty))
     }
@@ -69,17 +75,24 @@ impl Peer {
         if !self.knows(to) {
             return;
         }
-        let open = |channel: &Bytes| Outbox::new(channel.clone(), self.clock.next(self.now.wall).number());
+        let open = |channel: &Bytes| Outbox::new(channel.clone(), self.clock.next(self.now.time).number());
         let outbox = self.post.outboxes.entry(to).or_default().entry(channel).or_insert_with_key(open);
         let packet = outbox.push(payload, self.now.here);
         if self.hears(to) {
-            self.send(to, Body::Mail(packet));
+            self.send_packet(to, packet);
         }
+    }
+
+    fn send_packet(&mut self, to: PeerId, packet: Packet) {
+        self.send(to, Body::Mail(Packet { start: self.known_start_of(to), ..packet }));
     }
 
     pub(super) fn take_mail(&mut self, from: PeerId, packet: Packet) {
         // Nothing would tell the program if a stranger died. Its heartbeat is on the way, and then it sends the packet again.
         if !self.roster.has(from) {
+            return;
+        }
+        if packet.start.is_some_and(|token| Some(token) != self.start_token()) {
             return;
         }
         let is_question = packet.payloads.is_empty();
@@ -98,7 +111,7 @@ impl Peer {
     pub(super) fn take_ack(&mut self, from: PeerId, ack: &Ack) {
         let outbox = self.post.outboxes.get_mut(&from).and_then(|outboxes| outboxes.get_mut(&ack.channel));
         let again = outbox.map(|outbox| outbox.ack(ack, self.now.here)).unwrap_or_default();
-        again.into_iter().for_each(|packet| self.send(from, Body::Mail(packet)));
+        again.into_iter().for_each(|packet| self.send_packet(from, packet));
         self.out.push(Output::Progress);
     }
 
@@ -109,7 +122,7 @@ impl Peer {
         post.positions.retain(|(from, _), position| now < position.heard + POSITION || self.knows(*from));
         for (to, outboxes) in &mut post.outboxes {
             for probe in outboxes.values_mut().filter_map(|outbox| outbox.probe(now)) {
-                self.send(*to, Body::Mail(probe));
+                self.send_packet(*to, probe);
             }
         }
         self.post = post;

@@ -30,14 +30,16 @@ impl Peer {
         };
         let mut others = layout.members().iter().map(|member| member.id).filter(|id| *id != self.me.id);
         let is_well = self.rules.is_client || (layout.has(self.me.id) && self.is_complete() && !self.leaves);
-        is_well && !self.is_fenced() && others.all(is_sound)
+        is_well && !self.is_fenced() && !self.is_restoring() && others.all(is_sound)
     }
 
     /// Whether it takes calls, and hears most members or most owners of some partition. In a split, no peer on
     /// the other side can serve that partition.
     #[must_use]
     pub fn is_serving(&self) -> bool {
-        let Some(view) = self.view.as_ref().filter(|_| !self.is_closing && !self.is_fenced()) else {
+        let Some(view) =
+            self.view.as_ref().filter(|_| !self.is_closing && !self.is_fenced() && !self.is_restoring())
+        else {
             return false;
         };
         let members = view.oldest().members().iter().map(|member| member.id).filter(|id| !view.is_lost(*id));

@@ -51,7 +51,8 @@ impl Peer {
             return;
         }
         for relay in self.relay_to(peer).map_or_else(|| self.next_probes(), |relay| vec![relay]) {
-            let beat = self.message(Body::Beat(hello, self.liveness.echo(peer, now)));
+            let beat =
+                self.message(Body::Beat(hello, self.with_clocks(self.liveness.echo(peer, now), Some(peer))));
             self.send(relay, Body::Relay(peer, Box::new(beat)));
         }
     }

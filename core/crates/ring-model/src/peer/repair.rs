@@ -107,7 +107,7 @@ impl Peer {
 
     fn take(&mut self, from: PeerId, page: Page) {
         let is_last = self.sync.took(from, &page, self.now.here);
-        let now = self.clock.now(self.now.wall);
+        let now = self.clock.now(self.now.time);
         // What all have forgotten, or are about to forget, does not come back. In a new view somebody may still have an older value.
         let forgets = self.turned + self.rules.remember < self.now.here;
         let mut new = 0;

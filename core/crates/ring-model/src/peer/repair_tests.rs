@@ -12,13 +12,14 @@ use crate::data::stamp::{Stamp, Version};
 use crate::membership::layout::{Member, Sizes};
 use crate::membership::placement::Seat;
 use crate::membership::view::View;
+use crate::timekeeper::Now;
 
 /// A peer at this time, one of two that own the only partition, in a view that it has had since `turned`.
 fn peer(now: u64, turned: u64) -> Peer {
     let member = |id| Member { id, seat: Seat { name: id, weight: 1, zone: id } };
     let mut peer = Peer::new(member(1), Rules::default());
     let view = View::first(1, Sizes { partitions: 1, copies: 2 }, vec![member(1), member(2)]);
-    (peer.view, peer.turned, peer.now) = (Some(Arc::new(view)), turned, Moment { here: now, wall: now });
+    (peer.view, peer.turned, peer.now) = (Some(Arc::new(view)), turned, Now { here: now, time: now });
     peer
 }
 
@@ -68,9 +69,14 @@ fn neither_old_heartbeats_nor_a_new_view_are_contact_with_the_ring() {
     let members = view.oldest().members();
     for &member in members {
         let beat = Beat { member, ..peer.hello() };
-        peer.liveness.beat(beat, Echo { sent: 1_000, heard: Some(1_000) }, peer.view_id(), 1_000);
+        peer.liveness.beat(
+            beat,
+            Echo { sent: 1_000, heard: Some(1_000), ..Echo::default() },
+            peer.view_id(),
+            1_000,
+        );
     }
-    peer.step(peer.now, Input::Tick);
+    peer.step(Moment { here: 1_000, wall: 1_000 }, Input::Tick);
     assert_eq!(peer.contact, 1_000);
     peer.step(Moment { here: 601_000, wall: 601_000 }, Input::Tick);
     assert_eq!(peer.contact, 1_000, "the other one was heard before the pause");

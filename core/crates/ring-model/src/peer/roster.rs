@@ -91,7 +91,8 @@ impl Peer {
     /// Whether a peer is in its roster.
     #[must_use]
     pub fn knows(&self, peer: PeerId) -> bool {
-        self.roster.contacts.get(&peer).is_some_and(|contact| contact.presence != Presence::Left)
+        let contact = self.roster.contacts.get(&peer).filter(|_| !self.is_restoring());
+        contact.is_some_and(|contact| contact.presence != Presence::Left)
     }
 
     /// Whether all peers that are not down have its announcements up to this version.
@@ -172,10 +173,19 @@ impl Peer {
     /// Whether messages pass both ways. After a long pause of this process that needs a new echo: the other may have given it up.
     pub(super) fn is_in_touch(&self, id: PeerId) -> bool {
         let is_echoed = self.liveness.echoed(id).is_some_and(|at| self.now.here < at + MAYBE_THERE * 2 / 3);
-        id == self.me.id || (is_echoed && self.hears(id))
+        id == self.me.id || (is_echoed && self.hears(id) && !self.is_restarting(id))
+    }
+
+    /// A peer has started again from its disk, without the announcements that it had.
+    pub(super) fn forget_acks_of(&mut self, id: PeerId) {
+        self.enrol(id).acked = 0;
     }
 
     fn review_contact(&mut self, id: PeerId) {
+        if self.is_restoring() {
+            self.enrol(id).added = self.now.here;
+            return;
+        }
         let (now, is_in_touch, version) = (self.now.here, self.is_in_touch(id), self.roster.own.version());
         let beat = self.liveness.last(id).map(|beat| (beat.protocol, beat.announced));
         let is_forgotten =

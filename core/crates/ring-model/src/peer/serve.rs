@@ -32,7 +32,8 @@ impl Peer {
             }
             self.tiers = self.tiers.with(view.newest().sizes().tier(partition));
         }
-        if op == Op::Get && self.is_enough(&view, partition, options.level) {
+        let may_show = || call >= OWN || self.is_saved(&key);
+        if op == Op::Get && self.is_enough(&view, partition, options.level) && may_show() {
             let record = self.stored(&key);
             return self.tell(call, Ok(Done { record, acks: 1, ..Done::default() }));
         }
@@ -41,10 +42,10 @@ impl Peer {
         if let Op::Edit(Edit { replaces, .. }) = &op {
             // A write is newer than what it replaces.
             for seen in replaces {
-                self.clock.hear(seen.stamp, self.now.wall);
+                self.clock.hear(seen.stamp, self.now.time);
             }
         }
-        let mut version = || self.clock.version(self.now.wall, self.me.id);
+        let mut version = || self.clock.version(self.now.time, self.me.id);
         if let Op::Edit(edit) = &mut op
             && edit.own == Span::default()
         {
@@ -66,7 +67,7 @@ impl Peer {
         } else if let Some(owner) =
             request.single_owner().filter(|owner| *owner != self.me.id && self.hears(*owner))
         {
-            let version = self.clock.version(self.now.wall, self.me.id);
+            let version = self.clock.version(self.now.time, self.me.id);
             request.write_directly(owner, version, self.open.keys().next().copied().unwrap_or(self.last));
         } else {
             request.narrow(|peer| self.distance(peer, self.last));
@@ -110,7 +111,7 @@ impl Peer {
     fn claim(&mut self, id: u64) {
         let request = self.open.get(&id).map(|open| &open.request).filter(|request| request.claims());
         let (Some(key), Some(view)) = (request.and_then(Request::changes), &self.view) else { return };
-        let stamp = self.clock.next(self.now.wall);
+        let stamp = self.clock.next(self.now.time);
         let ballot = Ballot { view: view.number(), stamp, by: self.me.id };
         let first = self.first_version(key, stamp);
         let attempt = Attempt { ballot, since: stamp, first, is_transient: self.transient.has(key) };
@@ -136,7 +137,7 @@ impl Peer {
         }
         if late {
             open.request.stop_checking();
-            open.request.stop_hearing(|| self.clock.version(now.wall, self.me.id));
+            open.request.stop_hearing(|| self.clock.version(now.time, self.me.id));
         }
         let asks = open.request.asks(late);
         let is_spare = |peer: &PeerId| !late && *peer != self.me.id && open.request.can_spare(*peer);
@@ -185,10 +186,10 @@ impl Peer {
                 self.send(from, Body::Found(round, None));
             }
             Body::Read(round, key) if self.may_answer(self.partition_of(&key)) => {
-                self.send(from, Body::Found(round, self.stored(&key)));
+                self.send_record(from, round, &key, self.stored(&key));
             }
             Body::Check(round, key) if self.may_answer(self.partition_of(&key)) => {
-                self.send(from, Body::Found(round, self.stored(&key).map(|stored| stored.listed(false))));
+                self.send_record(from, round, &key, self.stored(&key).map(|stored| stored.listed(false)));
             }
             Body::Write(round, key, record) | Body::PinnedWrite(round, key, record)
                 if record.siblings().is_some()
@@ -200,7 +201,7 @@ impl Peer {
             Body::Write(_, key, _) | Body::PinnedWrite(_, key, _) if self.refuses_hint(&key) => {}
             Body::PinnedWrite(round, key, record) => {
                 let partition = self.partition_of(&key);
-                self.pins.add(partition, &key, record.version.stamp, self.now.here);
+                self.pin(partition, &key, record.version.stamp);
                 self.keep(partition, &key, record);
                 self.send(from, Body::Written(round));
             }
@@ -227,7 +228,7 @@ impl Peer {
             Body::Found(round, record) => {
                 let record = record.filter(|record| !self.is_evicted(record));
                 let Some(open) = self.open.get_mut(&round.request) else { return };
-                let version = || self.clock.version(self.now.wall, self.me.id);
+                let version = || self.clock.version(self.now.time, self.me.id);
                 let next = open.request.found(from, round, record, version);
                 self.go_on(round.request, next);
             }
@@ -245,6 +246,10 @@ impl Peer {
         }
     }
 
+    fn send_record(&mut self, to: PeerId, round: Round, key: &Key, record: Option<Record>) {
+        self.show(Some(key), Output::Send(to, self.message(Body::Found(round, record))));
+    }
+
     fn take_outbid(&mut self, from: PeerId, round: Round) {
         let Some(open) = self.open.get(&round.request) else { return };
         let stragglers = self.stragglers(open.request.owners(), JITTER);
@@ -259,9 +264,16 @@ impl Peer {
         let known = self.receipts.entry(from).or_default().was_kept(round.request, oldest, self.now.here);
         let Some(was_kept) = known.filter(|_| self.may_answer(partition)) else { return };
         let is_single = self.view.as_ref().is_some_and(|view| self.is_enough(view, partition, Level::All));
+        let version = record.version;
         let is_new = (is_single || was_kept) && self.keep(partition, key, record);
         if is_new {
             self.receipts.entry(from).or_default().add(round.request);
+        } else if !was_kept && version.stamp <= self.ceiling_at_start() {
+            // The last process may have kept it, and receipts are not saved. Without an answer, its sender does not write it again.
+            if self.rank_of(partition, key).is_some_and(|(stored, _)| stored.has_origin_of(version)) {
+                self.send(from, Body::Written(round));
+            }
+            return;
         }
         self.send(from, if is_new || was_kept { Body::Written(round) } else { Body::Found(round, None) });
     }
@@ -280,14 +292,13 @@ impl Peer {
     /// Tells those that want to change keys that it is their turn, or that it will not be.
     pub(super) fn answer_claims(&mut self, answers: impl IntoIterator<Item = Answer>) {
         for answer in answers {
-            let (to, body) = match answer {
-                Answer::Outbid(Claim { from, round, .. }) => (from, Body::Outbid(round)),
+            match answer {
+                Answer::Outbid(Claim { from, round, .. }) => self.send(from, Body::Outbid(round)),
                 Answer::Granted(Claim { from, round, key, .. }) => {
                     let stored = self.stored(&key).map(|stored| self.replaced.added_to(&key, stored));
-                    (from, Body::Found(round, stored))
+                    self.send_record(from, round, &key, stored);
                 }
-            };
-            self.send(to, body);
+            }
         }
     }
 

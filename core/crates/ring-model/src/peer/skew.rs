@@ -1,4 +1,5 @@
 //! Clock skew: which messages a peer ignores because of their stamps, and how a peer with a wrong clock gets back into its ring.
+//! It matters where peers go by their wall clocks, as those before protocol 6 and their rings do.
 //!
 //! Guarantees: two peers whose clocks are more than [`AHEAD`] apart take each other for silent, so a hand-over waits for neither. A peer
 //! whose clock was behind goes on as after a split. One whose clock was ahead may have versions that would win over all later writes:
@@ -8,6 +9,7 @@ use super::super::PeerId;
 use super::super::message::{Body, Message};
 use super::{Output, Peer};
 use crate::data::stamp::AHEAD;
+use crate::liveness::MAYBE_THERE;
 
 /// For how many milliseconds heartbeats say that a peer has ignored a stamp. Peers that are no members hear of the ring only now and then.
 const BEHIND: u64 = 30_000;
@@ -41,9 +43,18 @@ impl Peer {
         self.skew
     }
 
+    /// The peers that it does not hear because of their clocks, each with the milliseconds that it is ahead.
+    pub fn skewed_peers(&self) -> impl Iterator<Item = (PeerId, i64)> {
+        let recent = self
+            .skewed
+            .iter()
+            .filter(|(peer, (at, _))| self.now.here < at + MAYBE_THERE && !self.hears(**peer));
+        recent.map(|(peer, (_, ahead))| (*peer, *ahead))
+    }
+
     /// Takes in the stamp of a message, or counts the message as ignored.
     pub(super) fn check_clock(&mut self, from: PeerId, message: &Message) -> Verdict {
-        let (wall, sent) = (self.now.wall, message.stamp.ms());
+        let (wall, sent) = (self.now.time, message.stamp.ms());
         let is_ahead = self.clock.is_ahead(wall);
         let now = if is_ahead { wall } else { self.clock.now(wall).ms() };
         let is_behind = matches!(message.body, Body::Beat(beat, _) if beat.is_behind);
@@ -59,6 +70,8 @@ impl Peer {
         };
         if verdict != Verdict::Accepted {
             let ahead = sent.wrapping_sub(wall).cast_signed();
+            self.skewed.retain(|_, (at, _)| self.now.here < *at + MAYBE_THERE);
+            self.skewed.insert(from, (self.now.here, ahead));
             self.skew = Skew { ignored: self.skew.ignored + 1, peer: from, ahead, ..self.skew };
         } else if is_ahead && is_behind && sent <= wall + AHEAD && message.view == self.view_id() {
             // The sender agrees with the machine's clock, so the stamps here are the wrong ones.

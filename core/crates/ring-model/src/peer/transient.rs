@@ -52,12 +52,12 @@ impl Peer {
 
     /// Whether a record counts as absent. A message carries the clock of its sender, so its receiver agrees from then on.
     pub(super) fn has_lapsed(&self, key: &Key, record: &Record) -> bool {
-        self.transient.drops(key) && record.has_lapsed(self.clock.now(self.now.wall))
+        self.transient.drops(key) && record.has_lapsed(self.clock.now(self.now.time))
     }
 
     /// Removes the record of a key if it has lapsed, and no sweep has removed it yet.
     pub(super) fn drop_lapsed(&mut self, partition: PartitionId, key: &Key) {
-        let now = self.clock.now(self.now.wall);
+        let now = self.clock.now(self.now.time);
         if self.transient.drops(key)
             && let Some(records) = self.partitions.get_mut(&partition)
         {

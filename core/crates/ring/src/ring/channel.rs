@@ -93,7 +93,7 @@ impl Channel {
     fn with<T>(&self, operation: &'static str, act: impl FnOnce(&mut Process) -> Result<T>) -> Result<T> {
         self.peer
             .with(act)
-            .unwrap_or_else(|| Err(super::closed()))
+            .unwrap_or_else(|| Err(self.peer.closed()))
             .map_err(|error| error.at(operation, self.name()))
     }
 

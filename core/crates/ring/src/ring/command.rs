@@ -237,7 +237,7 @@ impl Store {
         let patience = time::whole_ms(timeout.unwrap_or(url.timeout));
         let order = Order { name: name.to_owned(), key: self.key(key), payload };
         let results = self.ring().peer(|peer| peer.execute(order, Reach { fanout, answers }, patience))?;
-        let results = results.await.map_err(|_| super::closed().with_maybe_applied(true))?;
+        let results = results.await.map_err(|_| self.ring().closed().with_maybe_applied(true))?;
         results.map_err(|missed| self.ring().explain(explain(name, missed)))
     }
 }

@@ -53,7 +53,7 @@ impl Store {
         }
         check_concurrency(concurrency)?;
         let calls = Runtime::new(Host::Foreign, concurrency, Lease::new(None));
-        let driver = Tasks::new().ok_or_else(super::closed)?;
+        let driver = Tasks::new().ok_or_else(|| self.ring().closed())?;
         let registered = Registered { store: self.clone(), names, calls: calls.clone(), driver };
         registered.names.iter().try_for_each(|name| match mode {
             Some(mode) => self.add_step(name, mode, Function::Hosted(name.clone(), calls.clone())),

@@ -11,6 +11,7 @@ use ponos_ring_model::commands::stateful::State;
 pub struct KeyState {
     pub(super) key: Bytes,
     pub(super) now: Duration,
+    pub(super) wall_ms: u64,
     pub(super) state: State,
 }
 
@@ -21,11 +22,18 @@ impl KeyState {
         str::from_utf8(&self.key).unwrap_or_default()
     }
 
-    /// The time since 1970. Use it in place of the machine's clock: it does not go back by more than a millisecond when the key moves to a peer
-    /// whose clock is behind.
+    /// The ring's time since 1970. Use it in place of the machine's clock: it does not jump when somebody sets that, and does not go back by
+    /// more than a millisecond when the key moves to another peer.
     #[must_use]
     pub const fn now(&self) -> Duration {
         self.now
+    }
+
+    /// The same moment by the machine's clock, in milliseconds: for a deadline that a caller names as a date.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn wall_ms(&self) -> u64 {
+        self.wall_ms
     }
 
     /// The value; nothing if the key is absent or has expired.

@@ -7,7 +7,7 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result};
 
 use super::process::Process;
-use super::{Ring, closed};
+use super::{AGAIN, Ring};
 
 /// For how many milliseconds a leave may make no progress. That fits into the 30 seconds that Kubernetes gives a pod by default.
 const STALLED: u64 = 25_000;
@@ -20,7 +20,7 @@ const LOOK: Duration = Duration::from_millis(100);
 
 impl Ring {
     /// Leaves the ring: first, other peers get all that only this one has. So nothing is lost, also with one copy of each key. The last
-    /// peer of a ring takes the data with it; with `lost=silent`, it waits for members that may only be cut off.
+    /// peer of a ring takes the data with it, or keeps it in its `data_dir`; any other empties that. With `lost=silent`, the last peer waits for members that may only be cut off.
     /// The peer takes calls until the others have its keys. Then new reads and writes fail with
     /// `Closed`, and it waits for those in flight.
     ///
@@ -30,21 +30,34 @@ impl Ring {
     #[boxed]
     pub async fn leave(&self) -> Result<()> {
         let left = self.hand_over().await;
-        if let Ok(withdrawn) = self.peer(|peer| peer.finder.withdraw()) {
-            withdrawn.await;
-        }
-        self.close().await;
+        self.withdraw_and_close().await;
         left.map_err(|error| error.at("ring.leave", ""))
     }
 
     /// Leaves the ring as [`Ring::leave`] does, unless this peer has ended. It never fails: a leave that runs out of time is logged.
+    ///
+    /// A peer with a `data_dir` stays a member instead: it waits for its calls in flight, and ends. Its next start continues from there.
     #[boxed]
     pub async fn quit(&self) {
+        if self.has_disk() {
+            let end = time::after(self.shared.url.timeout);
+            while self.peer(Process::drain).is_ok_and(|is_drained| !is_drained) && time::now() < end {
+                time::sleep(AGAIN).await;
+            }
+            return self.withdraw_and_close().await;
+        }
         if let Err(error) = self.leave().await
             && error.kind() != ErrorKind::Closed
         {
             tracing::warn!(target: "ponos::ring", %error, "the peer has ended without handing over");
         }
+    }
+
+    async fn withdraw_and_close(&self) {
+        if let Ok(withdrawn) = self.peer(|peer| peer.finder.withdraw()) {
+            withdrawn.await;
+        }
+        self.close().await;
     }
 
     async fn hand_over(&self) -> Result<()> {
@@ -54,7 +67,7 @@ impl Ring {
         loop {
             tokio::select! {
                 biased;
-                left = &mut left => return left.map_err(|_| closed()),
+                left = &mut left => return left.map_err(|_| self.closed()),
                 () = time::sleep(LOOK) => {}
             }
             let (partitions, stalled) =
@@ -79,8 +92,9 @@ impl Ring {
             } else {
                 ""
             };
+            let rest = if self.has_disk() { "is in its data_dir" } else { "is lost" };
             return Err(self.explain(Error::timeout(format!(
-                "{why}, and this peer has ended with {partitions} partitions still to move: what only it had is lost{cause}"
+                "{why}, and this peer has ended with {partitions} partitions still to move: what only it had {rest}{cause}"
             ))));
         }
     }

@@ -17,6 +17,7 @@
 //! # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod backup;
 mod channel;
 mod checks;
 mod command;
@@ -70,10 +71,10 @@ pub use self::stores::store::{
     Condition, Counted, Found, IncrOptions, Kept, ReadOptions, Store, StoreOptions, WriteOptions,
 };
 #[doc(hidden)]
-pub use self::{hosted::Registered, invocation::Invocation};
+pub use self::{backup::RingTransfer, hosted::Registered, invocation::Invocation};
 pub use crate::discovery::{Discovery, Fate};
 
-use self::process::{Handle, Process};
+use self::process::{Clock, Flushed, Handle, Process};
 use self::stores::counting::Counting;
 use self::stores::store::Kind;
 
@@ -96,6 +97,8 @@ struct Shared {
     evicts: bool,
     address: String,
     peer: Handle,
+    clock: Arc<Clock>,
+    flushed: Option<Flushed>,
     tasks: Arc<Tasks>,
     counting: Mutex<Counting>,
     calls: Calls,
@@ -151,7 +154,8 @@ pub struct RingStatus {
     pub evicted: u64,
     /// The version of the protocol that all members speak. It rises when the last peer was upgraded.
     pub protocol: u64,
-    /// When the first peer of the ring was started, in milliseconds since 1970. If that changes, all peers had stopped, and the data is gone.
+    /// When the first peer of the ring was started, in milliseconds since 1970. If that changes, all peers had stopped without a
+    /// `data_dir`, and the data is gone.
     pub began: u64,
 }
 
@@ -217,6 +221,9 @@ impl Ring {
     /// If other machines can reach a peer, it needs to know who belongs to the ring: give all peers the same `secret`, or certificates: with
     /// `ca`, `cert` and `key` (PEM files) connections are encrypted, and each peer shows a certificate that the authority `ca` has signed.
     ///
+    /// With `data_dir=/var/lib/shop`, the peer also keeps its keys in that folder, and acknowledges a write only when it is flushed. So the
+    /// ring survives the end of all its peers. That needs the feature `sqlite`.
+    ///
     /// Other parameters are `advertise` (where others reach this peer, if it listens at `0.0.0.0`), `copies` (on how many peers each key is
     /// kept, default 3), `partitions`, `id`, `zone`, `weight`, `timeout`, `join_timeout`, `max_value` and `max_memory`; see [`RingUrl`]. `leave_timeout` limits
     /// [`Ring::leave`]. Unless the URL sets `join_timeout`, the join also waits for an earlier hand-over while that makes progress.
@@ -260,6 +267,8 @@ impl Ring {
             .inspect_err(|_| tasks.stop())?;
         let PeerUrl { ring: url, leave_timeout, .. } = &*all;
         let (url, leave_timeout, counting) = (url.clone(), *leave_timeout, Mutex::default());
+        let parts = peer.with(|process| (process.clock.clone(), process.flushed()));
+        let (clock, flushed) = parts.ok_or_else(|| peer.closed())?;
         let ring = Self {
             shared: Arc::new(Shared {
                 url,
@@ -267,6 +276,8 @@ impl Ring {
                 evicts: all.evicts,
                 address,
                 peer,
+                clock,
+                flushed,
                 tasks,
                 counting,
                 calls: Calls::default(),
@@ -275,7 +286,10 @@ impl Ring {
                 extensions: Mutex::default(),
             }),
         };
-        ring.wait_until_joined(&all).await?;
+        if let Err(error) = ring.wait_until_joined(&all).await {
+            ring.close().await;
+            return Err(error);
+        }
         Ok(ring)
     }
 
@@ -294,7 +308,6 @@ impl Ring {
             }
             let missing = |peer: &Process| deadline.has_passed().then(|| Error::unavailable(peer.missing()));
             if let Some(error) = self.peer(|peer| peer.finder.refusal().or_else(|| missing(peer)))? {
-                self.close().await;
                 return Err(error);
             }
             time::sleep(AGAIN).await;
@@ -309,7 +322,15 @@ impl Ring {
 
     /// Has the peer do something.
     fn peer<T>(&self, act: impl FnOnce(&mut Process) -> T) -> Result<T> {
-        self.shared.peer.with(act).ok_or_else(closed)
+        self.shared.peer.with(act).ok_or_else(|| self.closed())
+    }
+
+    fn closed(&self) -> Error {
+        self.shared.peer.closed()
+    }
+
+    fn clock(&self) -> &Clock {
+        &self.shared.clock
     }
 
     /// Adds to the error of a call what the ring waits for, if it does.
@@ -370,7 +391,7 @@ impl Ring {
         let is_new = |event: &RingEvent| event.number > after;
         let mut latest = self.peer(|peer| peer.events.subscribe()).map_err(placed)?;
         let latest = latest.wait_for(|latest| latest.back().is_some_and(is_new)).await;
-        Ok(latest.map_err(|_| placed(closed()))?.iter().filter(|event| is_new(event)).cloned().collect())
+        Ok(latest.map_err(|_| placed(self.closed()))?.iter().filter(|event| is_new(event)).cloned().collect())
     }
 
     /// Returns the owners of each partition, in the order of the partitions. During a hand-over these are the new owners.
@@ -443,14 +464,23 @@ impl Ring {
         self.shared.evicts
     }
 
-    /// Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds. A second call does nothing.
+    /// Whether this peer has a `data_dir`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_disk(&self) -> bool {
+        self.shared.flushed.is_some()
+    }
+
+    /// Ends this peer at once, as if it had died: the others make new copies of what it had after 30 seconds, or after ten minutes if they
+    /// have a `data_dir`. A second call does nothing.
     pub async fn close(&self) {
         self.shared.tasks.stop_and_wait().await;
+        if let Some(mut flushed) = self.shared.flushed.clone() {
+            // The folder is free when the last commit has ended.
+            let freed = async { Ok(flushed.wait_for(|_| false).await.is_err()) };
+            drop(time::within(time::after(self.shared.url.join_timeout), "the last flush", freed).await);
+        }
     }
-}
-
-fn closed() -> Error {
-    Error::closed("this peer has left the ring; join again")
 }
 
 impl std::fmt::Debug for Ring {

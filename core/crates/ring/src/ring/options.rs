@@ -1,5 +1,6 @@
 //! What can be said beside the URL of a ring.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use ponos_base::url::{Callers, Location, Lost, PeerUrl, RingUrl, Role, add, with_brackets};
@@ -21,6 +22,8 @@ pub struct JoinOptions {
     pub advertise: Option<String>,
     /// The password of `registry_user` in etcd or ZooKeeper.
     pub registry_password: Option<String>,
+    /// The folder in which the peer keeps its data. It needs the feature `sqlite`.
+    pub data_dir: Option<PathBuf>,
     /// Whether a client starts although it finds no ring within two seconds. It keeps looking, and its calls fail until then.
     pub start_when_down: bool,
     /// Another way to find the other peers, in place of `peers`. The URL has to have `min_members` then.
@@ -34,12 +37,15 @@ impl JoinOptions {
     /// All that the URL and these options say.
     pub(super) fn with(self, role: Role, text: &str) -> Result<PeerUrl> {
         let peers = Some(self.peers.join(",")).filter(|peers| !peers.is_empty());
+        let data_dir = self.data_dir.map(|path| path.into_os_string().into_string()).transpose();
+        let data_dir = data_dir.map_err(|path| Error::invalid(format!("data_dir {path:?} is not UTF-8")))?;
         let parameters = [
             ("peers", peers),
             ("secret", self.secret),
             ("old_secret", self.old_secret),
             ("advertise", self.advertise),
             ("registry_password", self.registry_password),
+            ("data_dir", data_dir),
             ("start_when_down", self.start_when_down.then(|| "true".to_owned())),
         ];
         let url = match url::Url::parse(&with_brackets(text)) {

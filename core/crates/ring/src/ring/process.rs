@@ -4,6 +4,10 @@
 //! connection. No step waits for anything.
 
 mod channels;
+mod clock;
+mod disk;
+mod incarnation;
+mod machine_problems;
 mod obstacle;
 mod problems;
 mod report;
@@ -12,14 +16,14 @@ mod status;
 mod steps;
 
 use std::collections::{BTreeSet, VecDeque};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
 use foldhash::HashMap;
 use parking_lot::Mutex;
 use ponos_base::rt::{Tasks, free};
-use ponos_base::time::{self, Instant};
+use ponos_base::time;
 use ponos_base::url::{PeerUrl, bracketed};
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
@@ -28,7 +32,6 @@ use ponos_ring_model::commands::command::{Order, Outcome, Reach, Results};
 use ponos_ring_model::commands::stateful::Applied;
 use ponos_ring_model::data::page::KeyPosition;
 use ponos_ring_model::data::record::Key;
-use ponos_ring_model::membership::layout::Member;
 use ponos_ring_model::membership::placement::Seat;
 use ponos_ring_model::message::{Body, Message};
 use ponos_ring_model::peer::{FLUSH, Input, Moment, Output, Peer, Report, Rules, TICK};
@@ -37,6 +40,9 @@ use tokio::sync::{Notify, mpsc, oneshot};
 
 pub use self::channels::ChannelPeer;
 pub(super) use self::channels::current;
+pub(super) use self::clock::Clock;
+use self::disk::Disk;
+pub(super) use self::disk::Flushed;
 use self::problems::Warnings;
 pub(super) use self::steps::{Definition, Function};
 use super::command::{Handlers, Ran};
@@ -57,12 +63,24 @@ pub(super) type Answer = Result<Done, Unmet>;
 
 /// A peer of this process, for all who have something for it. When it has ended there is none any more.
 #[derive(Clone, Default)]
-pub(super) struct Handle(Arc<Mutex<Option<Process>>>);
+pub(super) struct Handle {
+    process: Arc<Mutex<Option<Process>>>,
+    /// Why it has ended, if its program has not ended it.
+    end: Arc<OnceLock<String>>,
+}
 
 impl Handle {
     /// Has the peer do something, unless it has ended.
     pub(super) fn with<T>(&self, act: impl FnOnce(&mut Process) -> T) -> Option<T> {
-        self.0.lock().as_mut().map(act)
+        self.process.lock().as_mut().map(act)
+    }
+
+    /// The error of a call after the end.
+    pub(super) fn closed(&self) -> Error {
+        Error::closed(match self.end.get() {
+            Some(why) => format!("this peer has ended: {why}"),
+            None => "this peer has left the ring; join again".to_owned(),
+        })
     }
 
     /// Has the records of fast commands copied, a moment after each time that is `wanted`.
@@ -86,14 +104,15 @@ impl Runner {
     /// Runs until somebody has given up to wait for the peer to leave.
     #[boxed]
     pub(super) async fn run(mut self) {
-        let mut tick = time::now();
+        // A test clock that skips hours does not have to visit each tick.
+        let mut tick = time::awake();
         loop {
             tokio::select! {
                 Some((from, call, outcome)) = self.ran.recv() => {
                     self.peer.with(|process| process.step(Input::Ran(from, call, outcome)))
                 }
-                () = time::sleep_until(tick) => {
-                    tick = time::now() + Duration::from_millis(TICK);
+                () = time::sleep_awake(tick) => {
+                    tick = time::awake() + Duration::from_millis(TICK);
                     self.peer.with(Process::tick)
                 }
             };
@@ -107,10 +126,11 @@ impl Runner {
 
 impl Drop for Runner {
     fn drop(&mut self) {
-        let ended = self.peer.0.lock().take();
+        let ended = self.peer.process.lock().take();
         if let Some(mut process) = ended {
             process.progress.notify_waiters();
             process.inboxes.clear();
+            process.disk = None;
             free(process.keys(), process);
         }
     }
@@ -142,7 +162,10 @@ pub(super) struct Process {
     /// The number of the last call.
     last: u64,
     leaving: Vec<oneshot::Sender<()>>,
-    began: Instant,
+    /// Whether it is about to end as a member, and takes no more calls.
+    is_stopping: bool,
+    pub(super) clock: Arc<Clock>,
+    disk: Option<Disk>,
     lag: Lag,
     warnings: Warnings,
 }
@@ -151,7 +174,7 @@ impl Process {
     /// Begins a call. Its answer may be there at once.
     pub(super) fn call(&mut self, key: Key, op: Op, options: Options) -> oneshot::Receiver<Answer> {
         let (sender, answer) = oneshot::channel();
-        let closing = self.peer.is_closing().then_some(Why::Closing);
+        let closing = self.is_closing().then_some(Why::Closing);
         if let Some(why) = closing.or_else(|| (self.calls.len() >= IN_FLIGHT).then_some(Why::Overloaded)) {
             let _ = sender.send(Err(Unmet { why, ..Unmet::OUTSIDE }));
             return answer;
@@ -162,9 +185,25 @@ impl Process {
         answer
     }
 
+    const fn is_closing(&self) -> bool {
+        self.is_stopping || self.peer.is_closing()
+    }
+
     /// Refuses new work once a leave waits for the last calls.
     pub(super) fn check_open(&self) -> Result<()> {
-        if self.peer.is_closing() { Err(super::closed()) } else { Ok(()) }
+        if self.is_closing() { Err(self.handle.closed()) } else { Ok(()) }
+    }
+
+    /// Takes no more calls. Returns whether those in flight have ended.
+    pub(super) fn drain(&mut self) -> bool {
+        self.is_stopping = true;
+        self.step(Input::Flush);
+        self.calls_in_flight() == 0 && self.peer.is_mail_delivered()
+    }
+
+    /// What its disk has flushed, if it has one.
+    pub(super) fn flushed(&self) -> Option<Flushed> {
+        self.disk.as_ref().map(|disk| disk.flushed.clone())
     }
 
     /// Where a key is when all are listed.
@@ -222,6 +261,7 @@ impl Process {
     }
 
     fn tick(&mut self) {
+        self.clock.note_sleep();
         self.lag.tick(self.now().here);
         self.report = self.next_report();
         self.step(Input::Report(self.report.clone()));
@@ -230,12 +270,6 @@ impl Process {
         self.progress.notify_waiters();
         self.warn();
         self.forget();
-    }
-
-    fn left(&mut self) {
-        for answer in self.leaving.drain(..) {
-            let _ = answer.send(());
-        }
     }
 
     /// Takes in messages of another peer, and returns the answers to its reads and writes.
@@ -262,7 +296,7 @@ impl Process {
     }
 
     fn now(&self) -> Moment {
-        Moment { here: time::whole_ms(time::since(self.began)), wall: time::wall_ms() }
+        self.clock.moment()
     }
 
     pub(super) fn calls_in_flight(&self) -> usize {
@@ -280,7 +314,9 @@ impl Process {
 
     fn run(&mut self, now: Moment, mut input: Input, mut act: impl FnMut(&mut Self, Output)) {
         loop {
-            self.peer.step(now, input).into_iter().for_each(|output| act(self, output));
+            let outputs = self.peer.step(now, input);
+            self.clock.set(now, self.peer.time(now));
+            outputs.into_iter().for_each(|output| act(self, output));
             let Some(next) = self.follow_ups.pop_front() else { return };
             input = next;
         }
@@ -327,15 +363,13 @@ impl Process {
                 );
             }
             Output::Left => self.left(),
-            // If it began anew, the two would replace each other for ever.
-            Output::Over if !self.url.ring.id.is_empty() => {
-                tracing::error!(target: "ponos::ring", "this peer ends: a newer one has the same id");
-                self.tasks.stop();
-            }
-            Output::Over => self.begin_anew(),
+            Output::Save(batch, entries) => self.save(batch, entries),
+            Output::Stale => self.end_for_stale_disk(),
+            Output::Over => self.give_way(),
+            Output::Outranked(earlier) => self.begin_anew(earlier),
             Output::ClockWasAhead => {
                 tracing::warn!(target: "ponos::ring", "the clock of this peer was far ahead: it joins again, without its data");
-                self.begin_anew();
+                self.begin_anew(0);
             }
         }
     }
@@ -358,22 +392,6 @@ impl Process {
         if self.finder.found().listed.contains(address) { Trust::Host } else { Trust::Authority }
     }
 
-    /// The ring has taken this peer for dead, or there is a later incarnation of it: it begins again with nothing.
-    fn begin_anew(&mut self) {
-        let old = std::mem::replace(&mut self.peer, begin(&self.wire, self.seat, self.rules));
-        let steps = self.steps.iter().map(|(command, step)| Input::Define(command.clone(), Some(step.mode)));
-        let announced = old.bulletin().entries().clone().into_iter().filter(|(name, _)| !name.is_empty());
-        let announced = announced.map(|(name, value)| Input::Announce((name, Some(value))));
-        let transient = old.transient_prefixes().iter().cloned().map(Input::Transient);
-        self.follow_ups = steps.chain(announced).chain(transient).collect();
-        self.inboxes.values_mut().for_each(Inbox::reset);
-        self.applies.clear();
-        self.calls.clear();
-        self.commands.clear();
-        self.leaving.clear();
-        self.warnings = Warnings::new();
-    }
-
     fn keys(&self) -> usize {
         self.peer.partitions().values().map(|partition| partition.len()).sum()
     }
@@ -390,13 +408,6 @@ impl Process {
         };
         self.wire.update(standing, &self.finder.found().addresses);
     }
-}
-
-/// Begins a new incarnation in a seat. Its id is higher than those of earlier incarnations, and different from those of others.
-fn begin(wire: &Wire, seat: Seat, rules: Rules) -> Peer {
-    let id = (time::wall_ms() << CHANCE) | (time::random_u64() >> (u64::BITS - CHANCE));
-    wire.name(id);
-    Peer::new(Member { id, seat }, rules)
 }
 
 #[cfg(test)]

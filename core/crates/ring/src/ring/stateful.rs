@@ -117,7 +117,7 @@ impl Store {
                 peer.apply(Apply { command, key, payload, patience, ..Apply::default() })
             })?;
             let Applied { ending, is_final, .. } =
-                answer.await.map_err(|_| super::closed().with_maybe_applied(true))?;
+                answer.await.map_err(|_| self.ring().closed().with_maybe_applied(true))?;
             ending
                 .map_err(|failure| self.ring().explain(explain(name, failure).with_maybe_applied(!is_final)))
         };

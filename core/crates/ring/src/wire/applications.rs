@@ -125,28 +125,31 @@ pub(crate) struct Mail {
     first: u64,
     #[prost(bytes = "bytes", repeated, tag = "5")]
     payloads: Vec<Bytes>,
+    #[prost(fixed64, optional, tag = "6")]
+    start: Option<u64>,
 }
 
 impl From<mail::Packet> for Mail {
-    fn from(mail::Packet { channel, epoch, floor, first, payloads, .. }: mail::Packet) -> Self {
-        Self { channel: channel.into(), epoch, floor, first, payloads: payloads.into_vec() }
+    fn from(mail::Packet { channel, epoch, start, floor, first, payloads, .. }: mail::Packet) -> Self {
+        Self { channel: channel.into(), epoch, floor, first, payloads: payloads.into_vec(), start }
     }
 }
 
 impl From<mail::Ack> for Mail {
     fn from(mail::Ack { channel, epoch, next, seen }: mail::Ack) -> Self {
-        Self { channel: channel.into(), epoch, floor: next, first: seen, payloads: Vec::new() }
+        Self { channel: channel.into(), epoch, floor: next, first: seen, payloads: Vec::new(), start: None }
     }
 }
 
 impl Mail {
     /// The packet, unless its numbers would overflow.
     pub(super) fn packet(self) -> Option<mail::Packet> {
-        let Self { channel, epoch, floor, first, payloads } = self;
+        let Self { channel, epoch, floor, first, payloads, start } = self;
         let (channel, bytes) = (channel.into(), payloads.iter().map(mail::weight).sum());
         (floor.max(first) < 1 << 63).then(|| mail::Packet {
             channel,
             epoch,
+            start,
             floor,
             first,
             payloads: payloads.into(),

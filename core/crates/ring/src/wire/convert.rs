@@ -1,7 +1,7 @@
 //! Messages of the model as frames have them, and back. What makes no sense is no message.
 //!
-//! The simulator compiles this file, `frame.rs` and `applications.rs` too, so they use no other module of
-//! this crate.
+//! The simulator compiles this file, `frame.rs`, `applications.rs` and `journal.rs` too, so they use no other
+//! module of this crate.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -15,11 +15,13 @@ use ponos_ring_model::data::record::{Key, More, Record};
 use ponos_ring_model::data::seen::Span;
 use ponos_ring_model::data::siblings::{Sibling, Siblings};
 use ponos_ring_model::data::stamp::{Stamp, Version};
+use ponos_ring_model::disk::lineage::{Mark, Marks};
 use ponos_ring_model::membership::layout::{Layout, Member, Sizes, Tiers};
 use ponos_ring_model::membership::placement::Seat;
 use ponos_ring_model::membership::view::{View, ViewId};
 use ponos_ring_model::membership::vote::{Agreed, Ballot};
 use ponos_ring_model::message::{Beat, Body, Echo, FIRST_PROTOCOL, Load, Loss, Message, Page, Pull, Round};
+use ponos_ring_model::timekeeper::Clocks;
 
 use super::frame::{self, Asked, Ending, Roots, Vote};
 
@@ -41,7 +43,7 @@ fn envelope(peer: u64, message: Message) -> Box<frame::Envelope> {
 impl From<Message> for frame::Message {
     fn from(Message { view, stamp, body }: Message) -> Self {
         let body = match body {
-            Body::Beat(beat, echo) => frame::Body::Beat(frame::Beat::new(beat, echo)),
+            Body::Beat(beat, echo) => frame::Body::Beat(frame::Beat::new(beat, *echo)),
             Body::View(view) => frame::Body::View(Box::new((&*view).into())),
             Body::Apply(apply) => frame::Body::Apply(apply.into()),
             Body::Applied(applied) => frame::Body::Applied(applied.into()),
@@ -126,11 +128,14 @@ impl From<Message> for frame::Message {
     }
 }
 
+/// No clock shows a later time. A stamp could not hold much more.
+const MAX_TIME_MS: u64 = 1 << 44;
+
 /// The policies, by their numbers in a heartbeat.
 const POLICIES: [Loss; 3] = [Loss::Proven, Loss::Registry, Loss::Silent];
 
 impl frame::Beat {
-    fn new(beat: Beat, Echo { sent, heard }: Echo) -> Self {
+    fn new(beat: Beat, Echo { sent, heard, clocks, marks }: Echo) -> Self {
         Self {
             member: Some(beat.member.into()),
             synced: beat.synced,
@@ -153,6 +158,8 @@ impl frame::Beat {
             outgoing: beat.load.outgoing,
             is_waiting: beat.load.is_waiting,
             announced: beat.announced,
+            clocks: clocks.map(|clocks| Box::new(clocks.into())),
+            marks: (marks != Marks::default()).then(|| Box::new(marks.into())),
         }
     }
 
@@ -180,7 +187,57 @@ impl frame::Beat {
                 is_waiting: self.is_waiting,
             },
         };
-        Some(Body::Beat(beat, Echo { sent: self.sent, heard: self.heard }))
+        let clocks = read_all(self.clocks, |clocks| clocks.read())?;
+        let marks = self.marks.map(|marks| marks.read()).unwrap_or_default();
+        Some(Body::Beat(beat, Box::new(Echo { sent: self.sent, heard: self.heard, clocks, marks })))
+    }
+}
+
+impl From<Clocks> for frame::Clocks {
+    fn from(Clocks { time, is_set, wall, floor }: Clocks) -> Self {
+        Self { time, is_set, wall, floor }
+    }
+}
+
+impl frame::Clocks {
+    fn read(self) -> Option<Clocks> {
+        let Self { time, is_set, wall, floor } = self;
+        (time.max(wall).max(floor) <= MAX_TIME_MS).then_some(Clocks { time, is_set, wall, floor })
+    }
+}
+
+impl From<Mark> for frame::Mark {
+    fn from(Mark { token, batch }: Mark) -> Self {
+        Self { token, batch }
+    }
+}
+
+impl From<frame::Mark> for Mark {
+    fn from(frame::Mark { token, batch }: frame::Mark) -> Self {
+        Self { token, batch }
+    }
+}
+
+impl From<Marks> for frame::Marks {
+    fn from(Marks { receiver, own, known, checked }: Marks) -> Self {
+        Self {
+            receiver,
+            own: own.map(Into::into),
+            known: known.map(Into::into),
+            checked: checked.map(Into::into),
+        }
+    }
+}
+
+impl frame::Marks {
+    fn read(self) -> Marks {
+        let Self { receiver, own, known, checked } = self;
+        Marks {
+            receiver,
+            own: own.map(Into::into),
+            known: known.map(Into::into),
+            checked: checked.map(Into::into),
+        }
     }
 }
 
@@ -206,7 +263,7 @@ impl From<Ending> for Outcome {
     }
 }
 
-fn vote(Ballot { round, by }: Ballot, agreed: Agreed) -> Vote {
+pub(super) fn vote(Ballot { round, by }: Ballot, agreed: Agreed) -> Vote {
     let (agreed, view) = agreed.unzip();
     let (agreed, view) = (agreed.unwrap_or_default(), view.map(|view| Box::new((&*view).into())));
     Vote { round, by, view, agreed_round: agreed.round, agreed_by: agreed.by }
@@ -239,7 +296,8 @@ impl From<&View> for frame::View {
             (view.id(), view.lost().iter().copied().collect());
         let losses = view.losses().iter().map(|(partition, layout)| ((*partition).into(), *layout)).collect();
         let absent = view.absent().iter().copied().collect();
-        Self { number, old: Some((&**view.oldest()).into()), new, ring, lost, losses, absent }
+        let disks = view.disks().iter().copied().collect();
+        Self { number, old: Some((&**view.oldest()).into()), new, ring, lost, losses, absent, disks }
     }
 }
 
@@ -436,7 +494,7 @@ fn counter(number: u64) -> Option<u64> {
     (number < 1 << 63).then_some(number)
 }
 
-fn partition(number: u32) -> Option<PartitionId> {
+pub(super) fn partition(number: u32) -> Option<PartitionId> {
     PartitionId::try_from(number).ok()
 }
 
@@ -447,12 +505,12 @@ impl Asked {
 }
 
 impl Vote {
-    fn ballot(&self) -> Option<Ballot> {
+    pub(super) fn ballot(&self) -> Option<Ballot> {
         Some(Ballot { round: counter(self.round)?, by: self.by })
     }
 
     /// What was agreed to, if anything was.
-    fn agreed(self) -> Option<Agreed> {
+    pub(super) fn agreed(self) -> Option<Agreed> {
         let ballot = Ballot { round: self.agreed_round, by: self.agreed_by };
         match self.view {
             None => Some(None),
@@ -462,7 +520,7 @@ impl Vote {
 }
 
 impl frame::Member {
-    fn read(self) -> Option<Member> {
+    pub(super) fn read(self) -> Option<Member> {
         let weight = u8::try_from(self.weight).ok().filter(|weight| *weight > 0)?;
         Some(Member { id: self.id, seat: Seat { name: self.name, weight, zone: self.zone } })
     }
@@ -477,20 +535,21 @@ impl frame::Layout {
 }
 
 impl frame::View {
-    fn read(self) -> Option<View> {
+    pub(super) fn read(self) -> Option<View> {
         let new = read_all(self.new, frame::Layout::read)?;
         let id = ViewId { ring: Reverse(self.ring), number: counter(self.number)? };
         let losses = self.losses.into_iter().map(|(id, layout)| Some((partition(id)?, layout)));
         let losses = losses.collect::<Option<_>>()?;
         Some(
             View::restore(id, self.lost.into_iter().collect(), self.old?.read()?, new, losses)
-                .skipping(self.absent),
+                .skipping(self.absent)
+                .with_disks(self.disks.into_iter().collect()),
         )
     }
 }
 
 impl frame::Record {
-    fn read(self) -> Option<Record> {
+    pub(super) fn read(self) -> Option<Record> {
         let version = version(self.stamp, self.by, self.change);
         let past = |past: frame::Past| {
             let id = ChangeId { by: past.peer, request: past.request };
@@ -543,7 +602,7 @@ impl frame::Proposal {
 }
 
 /// What may be missing, but may not be wrong.
-fn read_all<T, R>(part: Option<T>, read: impl FnOnce(T) -> Option<R>) -> Option<Option<R>> {
+pub(super) fn read_all<T, R>(part: Option<T>, read: impl FnOnce(T) -> Option<R>) -> Option<Option<R>> {
     match part {
         None => Some(None),
         Some(part) => read(part).map(Some),

@@ -14,6 +14,7 @@ use ponos_ring_model::data::seen::Span;
 use ponos_ring_model::data::siblings::Edit;
 use ponos_ring_model::data::stamp::{Stamp, Version};
 use ponos_ring_model::data::store::LEAVES;
+use ponos_ring_model::disk::lineage::{Mark, Marks};
 use ponos_ring_model::mail::{Ack, Outbox};
 use ponos_ring_model::membership::layout::{Member, Sizes, Tiers};
 use ponos_ring_model::membership::placement::Seat;
@@ -21,6 +22,7 @@ use ponos_ring_model::membership::view::View;
 use ponos_ring_model::membership::vote::Ballot;
 use ponos_ring_model::message::{Beat, Body, Echo, Loss, Message, Page, Pull, Round};
 use ponos_ring_model::peer::{Input, Moment, Peer, Rules};
+use ponos_ring_model::timekeeper::Clocks;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use prost::Message as _;
@@ -41,6 +43,17 @@ fn view() -> Arc<View> {
             .without(&BTreeSet::from([2]))
             .moving_with(Tiers(2), vec![member(1), member(2), member(3)]),
     )
+}
+
+fn echo() -> Echo {
+    let mark = |token| Some(Mark { token, batch: token + 1 });
+    let clocks = Some(Clocks { time: 3, is_set: true, wall: 4, floor: 2 });
+    Echo {
+        sent: 9,
+        heard: Some(8),
+        clocks,
+        marks: Marks { receiver: Some(5), own: mark(10), known: mark(20), checked: mark(30) },
+    }
 }
 
 fn beat() -> Beat {
@@ -78,7 +91,7 @@ pub(crate) fn messages() -> Vec<Message> {
         ..Edit::default()
     };
     let bodies = vec![
-        Body::Beat(beat(), Echo { sent: 9, heard: Some(8) }),
+        Body::Beat(beat(), Box::new(echo())),
         Body::Check(round, key.clone()),
         Body::View(view()),
         Body::Hear(round, 3),

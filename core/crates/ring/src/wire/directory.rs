@@ -35,21 +35,34 @@ pub(super) struct Directory {
 struct PeerAddress {
     address: String,
     entry: String,
+    restarts: u64,
     learned: Instant,
     /// The change with which it is passed on, and its standing then.
     told: Option<(u64, Standing)>,
 }
 
 impl Directory {
-    /// Takes in what a peer says of itself, or what it knows of another one.
-    pub(super) fn learn(&mut self, Known { peer, address, entry }: Known) {
+    /// Takes in what is known of a peer. What is said of a later start replaces what was said of an earlier one.
+    pub(super) fn learn(&mut self, Known { peer, address, entry, restarts }: Known) {
         let learned = time::now();
-        let new = || PeerAddress { address, entry: String::new(), learned, told: None };
+        if self.peers.get(&peer).is_some_and(|record| record.restarts < restarts) {
+            self.peers.remove(&peer);
+        }
+        let new = || PeerAddress { address, entry: String::new(), restarts, learned, told: None };
         let record = self.peers.entry(peer).or_insert_with(new);
         record.learned = learned;
-        if record.entry.is_empty() && !entry.is_empty() {
+        if record.entry.is_empty() && !entry.is_empty() && record.restarts == restarts {
             (record.entry, record.told) = (entry, None);
         }
+    }
+
+    /// Takes in where a peer says that it is. That counts over all else: a later start may have been a copy of its disk.
+    pub(super) fn learn_from_peer(&mut self, peer: PeerId, address: String) {
+        if let Some(record) = self.peers.get_mut(&peer).filter(|record| record.address != address) {
+            record.address.clone_from(&address);
+            record.told = None;
+        }
+        self.learn(Known { peer, address, ..Known::default() });
     }
 
     /// Forgets who is unknown, and notes what is to be passed on. A new member is passed on again: others may have forgotten it.
@@ -76,6 +89,7 @@ impl Directory {
             peer: *peer,
             address: record.address.clone(),
             entry: record.entry.clone(),
+            restarts: record.restarts,
         };
         updates.map(known).collect()
     }
@@ -98,7 +112,20 @@ mod tests {
     use super::*;
 
     fn known(peer: PeerId, entry: &str) -> Known {
-        Known { peer, address: format!("host:{peer}"), entry: entry.to_owned() }
+        Known { peer, address: format!("host:{peer}"), entry: entry.to_owned(), restarts: 0 }
+    }
+
+    #[tokio::test]
+    async fn a_peer_moves_by_its_own_word_or_with_a_later_start() {
+        let mut directory = Directory::default();
+        let at = |address: &str, restarts| Known { address: address.to_owned(), restarts, ..known(1, "") };
+        for (known, address) in [(at("a", 1), "a"), (at("b", 1), "a"), (at("c", 2), "c"), (at("a", 1), "c")] {
+            directory.learn(known);
+            assert_eq!(directory.address(1), Some(address));
+        }
+        directory.learn_from_peer(1, "a".to_owned());
+        directory.learn(at("c", 2));
+        assert_eq!(directory.address(1), Some("a"));
     }
 
     #[tokio::test(start_paused = true)]

@@ -35,6 +35,9 @@ pub(crate) struct Known {
     /// What names its process in a registry, if it has one.
     #[prost(string, tag = "3")]
     pub entry: String,
+    /// How often it has started again from its disk. Each start may have another address.
+    #[prost(uint64, tag = "4")]
+    pub restarts: u64,
 }
 
 /// A question before a connection can be used, and its answer.
@@ -208,6 +211,44 @@ pub(crate) struct Beat {
     pub is_waiting: bool,
     #[prost(uint64, tag = "21")]
     pub announced: u64,
+    #[prost(message, optional, boxed, tag = "22")]
+    pub clocks: Option<Box<Clocks>>,
+    #[prost(message, optional, boxed, tag = "23")]
+    pub marks: Option<Box<Marks>>,
+}
+
+/// The ring's time and the wall clock, as the sender of a heartbeat has them.
+#[derive(Clone, Copy, PartialEq, prost::Message)]
+pub(crate) struct Clocks {
+    #[prost(uint64, tag = "1")]
+    pub time: u64,
+    #[prost(bool, tag = "2")]
+    pub is_set: bool,
+    #[prost(uint64, tag = "3")]
+    pub wall: u64,
+    #[prost(uint64, tag = "4")]
+    pub floor: u64,
+}
+
+/// How far the disks of the sender and the receiver of a heartbeat are.
+#[derive(Clone, Copy, PartialEq, prost::Message)]
+pub(crate) struct Marks {
+    #[prost(message, optional, tag = "1")]
+    pub own: Option<Mark>,
+    #[prost(message, optional, tag = "2")]
+    pub known: Option<Mark>,
+    #[prost(message, optional, tag = "3")]
+    pub checked: Option<Mark>,
+    #[prost(fixed64, optional, tag = "4")]
+    pub receiver: Option<u64>,
+}
+
+#[derive(Clone, Copy, PartialEq, prost::Message)]
+pub(crate) struct Mark {
+    #[prost(fixed64, tag = "1")]
+    pub token: u64,
+    #[prost(uint64, tag = "2")]
+    pub batch: u64,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -245,6 +286,9 @@ pub(crate) struct View {
     /// Members that tiers with fewer copies do not wait for.
     #[prost(fixed64, repeated, tag = "7")]
     pub absent: Vec<u64>,
+    /// Members that have disks.
+    #[prost(fixed64, repeated, tag = "8")]
+    pub disks: Vec<u64>,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]

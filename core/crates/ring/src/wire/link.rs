@@ -72,6 +72,7 @@ impl Contact {
 
 /// A connection to an address. It ends with its last handle.
 pub(super) struct Link {
+    pub(super) address: String,
     queue: Arc<Queue>,
     contact: Arc<Mutex<Contact>>,
     pub(super) trust: Trust,
@@ -107,7 +108,7 @@ impl Link {
                 _ = dropped => {}
             }
         });
-        Self { queue, contact, trust, _handle: handle }
+        Self { address: address.to_owned(), queue, contact, trust, _handle: handle }
     }
 
     /// Has a message sent, unless too many wait.

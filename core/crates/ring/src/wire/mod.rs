@@ -17,6 +17,8 @@ mod frame;
 #[cfg(test)]
 mod fuzz_tests;
 mod incoming;
+#[cfg_attr(not(feature = "disk"), allow(dead_code, reason = "only a disk has rows"))]
+pub(crate) mod journal;
 mod lending;
 mod link;
 mod outgoing;
@@ -41,6 +43,7 @@ use ponos_model::error::{Error, Result};
 use ponos_ring_model::PeerId;
 use ponos_ring_model::membership::view::ViewId;
 use ponos_ring_model::message::Message;
+use ponos_ring_model::peer::Peer;
 use tonic::Status;
 
 use self::directory::Directory;
@@ -108,6 +111,8 @@ pub(crate) struct Wire {
     links: BTreeMap<String, Arc<Link>>,
     /// Those of peers that something was sent to.
     links_of: HashMap<PeerId, Arc<Link>>,
+    /// How often this peer has started again from its disk.
+    restarts: u64,
     tasks: Arc<Tasks>,
 }
 
@@ -147,7 +152,7 @@ impl Shared {
     fn receive(&self, Frame { from, address, messages, known, .. }: Frame) -> Result<Vec<Message>, Status> {
         if !address.is_empty() {
             let mut directory = self.directory.lock();
-            directory.learn(Known { peer: from, address, entry: String::new() });
+            directory.learn_from_peer(from, address);
             known.into_iter().for_each(|known| directory.learn(known));
         }
         let wanted = messages.into_iter().filter(|message| message.is_wanted(|| *self.view.lock()));
@@ -195,7 +200,7 @@ impl Wire {
             has_lone_call: false.into(),
             next_try: Mutex::new(time::now()),
         });
-        Self { shared, links: BTreeMap::new(), links_of: HashMap::default(), tasks }
+        Self { shared, links: BTreeMap::new(), links_of: HashMap::default(), restarts: 0, tasks }
     }
 
     /// Where others reach this process.
@@ -204,9 +209,10 @@ impl Wire {
     }
 
     /// This process is that peer from now on.
-    pub(crate) fn name(&self, me: PeerId) {
-        *self.shared.me.lock() = me;
-        self.set_view(None);
+    pub(crate) fn name(&mut self, me: &Peer) {
+        *self.shared.me.lock() = me.id();
+        self.restarts = me.restarts();
+        self.set_view(me.view().map(|view| view.id()));
         self.set_entry("");
     }
 
@@ -216,9 +222,18 @@ impl Wire {
             peer: *self.shared.me.lock(),
             address: self.address().to_owned(),
             entry: entry.to_owned(),
+            restarts: self.restarts,
         };
         if !own.address.is_empty() {
             self.shared.directory.lock().learn(own);
+        }
+    }
+
+    /// Takes in where peers were when the last process ended.
+    pub(crate) fn recall(&self, addresses: journal::Addresses) {
+        let mut directory = self.shared.directory.lock();
+        for (peer, address) in addresses {
+            directory.learn(Known { peer, address, ..Known::default() });
         }
     }
 
@@ -305,7 +320,7 @@ impl Wire {
         let mut directory = self.shared.directory.lock();
         directory.update(standing);
         let known: BTreeSet<&str> = directory.addresses().map(|(_, address)| address).collect();
-        self.links_of.retain(|peer, _| directory.address(*peer).is_some());
+        self.links_of.retain(|peer, link| directory.address(*peer) == Some(&link.address));
         self.links.retain(|address, _| listed.contains(address) || known.contains(address.as_str()));
     }
 }

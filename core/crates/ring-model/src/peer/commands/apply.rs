@@ -44,7 +44,7 @@ impl Applying {
 impl Peer {
     pub(crate) fn apply(&mut self, mut apply: Apply) {
         let (number, hash, end) = (apply.call, stable(&apply.key), self.now.here + apply.patience);
-        apply.until = self.clock.now(self.now.wall).ms() + apply.patience + AHEAD;
+        apply.until = self.clock.now(self.now.time).ms() + apply.patience + AHEAD;
         self.applying.by_key.insert((hash, number));
         if let Some(owners) = self.exact_owners(&apply) {
             self.probe(&owners, self.partition_of(&apply.key));

@@ -121,7 +121,7 @@ impl Peer {
     }
 
     fn since(&self) -> Since {
-        Since { here: self.now.here, stamp: self.clock.now(self.now.wall) }
+        Since { here: self.now.here, stamp: self.clock.now(self.now.time) }
     }
 
     /// Finds out which partitions it runs. The calls that wait for the others are dropped: their callers ask the new runner.
@@ -206,7 +206,7 @@ impl Peer {
                 queue.batch =
                     Batch { base, ledger, state: State::of(record), began: here, ..Batch::default() };
             }
-            let (now, ledger) = (self.clock.next(self.now.wall), &queue.batch.ledger);
+            let (now, ledger) = (self.clock.next(self.now.time), &queue.batch.ledger);
             if here >= call.end || now.ms() > call.apply.until || ledger.is_stale(call.from, call.apply.call)
             {
                 self.drop_call(&call);
@@ -262,7 +262,7 @@ impl Peer {
         // A write may have come while the step ran. Then the commit fails, and the step runs again.
         if is_local && self.rank_of(queue.partition, key) <= Some((queue.batch.base, None)) {
             if let Some(State { value, expires }) = state {
-                let version = self.clock.version(self.now.wall, self.me.id);
+                let version = self.clock.version(self.now.time, self.me.id);
                 self.keep_and_copy(queue.partition, key, Record::plain(version, value, expires));
             }
             self.answer_call(&call, ending, true);
@@ -291,7 +291,7 @@ impl Peer {
                 .done
                 .iter()
                 .for_each(|(call, ending)| batch.ledger.add(call.from, &call.apply, ending.clone()));
-            (batch.state.clone(), batch.ledger.write(self.clock.next(self.now.wall).ms()))
+            (batch.state.clone(), batch.ledger.write(self.clock.next(self.now.time).ms()))
         });
         let commit = Commit { base: batch.base, next, runs };
         self.request(queue, Op::Commit(commit));

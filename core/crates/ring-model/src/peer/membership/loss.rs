@@ -1,7 +1,7 @@
 //! Lost members: when the ring gives up a member without waiting for its data.
 //!
 //! Silence alone proves nothing: the member may be cut off, and take writes in another part of the network. So a member is lost only if
-//! the program declares that, if discovery proves that it has ended, or if the [`Loss`] policy allows it.
+//! the program declares that, if discovery proves that it has ended and it has no disk, or if the [`Loss`] policy allows it.
 //!
 //! Guarantees: proofs alone never let two parts of a ring go on. Without a majority of the members, a peer acts on them only if it
 //! hears every process that discovery lists: one that it does not hear may be in a later view, which the ended members have chosen.
@@ -76,6 +76,16 @@ impl Peer {
     #[must_use]
     pub fn is_fenced(&self) -> bool {
         self.needs_lease() && (self.evidence.has_lapsed || self.now.here >= self.evidence.leased)
+    }
+
+    pub(crate) fn take_report(&mut self, mut report: Report) {
+        let here = |at| self.timekeeper.here_of(at);
+        report.lease =
+            report.lease.map(|lease| Lease { since: here(lease.since), renewed: here(lease.renewed) });
+        // The end of a process says nothing about its disk.
+        report.ended.retain(|peer| !self.is_on_disk(*peer));
+        report.expired.retain(|peer| !self.is_on_disk(*peer));
+        self.evidence.report = report;
     }
 
     fn needs_lease(&self) -> bool {

@@ -32,16 +32,22 @@ impl Peer {
         if is_member && !view.has(self.me.id) {
             return;
         }
+        let time_step = self.adopt_time_of(&view);
         let now = self.now.here;
         self.give_up_changes();
         let partitions = std::mem::take(&mut self.partitions);
         (self.view, self.sync) = (None, Sync::new(self.me.id));
         self.contact = now;
         self.strays.clear();
+        partitions.keys().for_each(|partition| self.save_partition(*partition));
         self.install_view(view);
         for stored in partitions.values().flat_map(Partition::iter) {
             let (key, record) = stored.entry();
-            self.keep(self.partition_of(&key), &key, record.carried_over(Version::in_another_ring));
+            self.keep(
+                self.partition_of(&key),
+                &key,
+                record.carried_over(Version::in_another_ring).postponed(time_step),
+            );
         }
         self.mixes = Some(now);
         self.out.push(Output::ChangedRings(partitions.values().map(Partition::len).sum()));
@@ -58,6 +64,9 @@ impl Peer {
                 let (key, record) = old.entry();
                 stored.put(&key, record.carried_over(Version::after_a_split), old.since());
             }
+        }
+        for partition in self.partitions.keys().copied().collect::<Vec<_>>() {
+            self.save_partition(partition);
         }
     }
 

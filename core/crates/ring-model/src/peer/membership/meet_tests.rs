@@ -5,7 +5,8 @@ use crate::data::record::{Key, Record};
 use crate::data::stamp::{Stamp, Version};
 use crate::membership::layout::{Member, Sizes};
 use crate::membership::placement::Seat;
-use crate::peer::{Moment, Rules};
+use crate::peer::Rules;
+use crate::timekeeper::Now;
 
 const LATE: u64 = 1_700_000_000_000;
 
@@ -20,7 +21,7 @@ fn ring(partitions: u16, members: &[u64]) -> View {
 /// A peer in a ring that it has begun, with these keys.
 fn peer(id: u64, keys: &[(&'static str, u32)]) -> Peer {
     let mut peer = Peer::new(member(id), Rules::default());
-    peer.now = Moment { here: 1_000, wall: LATE };
+    peer.now = Now { here: 1_000, time: LATE };
     peer.install_view(Arc::new(ring(16, &[id])));
     for (key, change) in keys {
         let version = Version { stamp: Stamp::at(LATE), by: id, change: *change };

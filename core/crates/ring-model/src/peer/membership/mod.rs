@@ -5,4 +5,5 @@ pub(super) mod loss;
 pub(super) mod meet;
 pub(super) mod next_view;
 pub(super) mod removed;
+mod succession;
 pub(super) mod voting;

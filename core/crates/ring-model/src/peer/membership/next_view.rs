@@ -38,7 +38,7 @@ impl Peer {
             return (!lost.is_empty() && !members.is_empty()).then(|| Step::Move(newest.tiers(), members));
         }
         if !self.defers_removals(view) {
-            members.retain(|member| !self.is_gone(member));
+            members.retain(|member| !self.is_gone(view, member));
         }
         let tiers = self.wanted_tiers(view);
         let skips = view.is_moving() && !self.newly_absent(view).is_empty();
@@ -94,7 +94,15 @@ impl Peer {
     /// Whether a peer may join. `reach` is the minimum of members that it must hear, or they would remove it again.
     fn admits(&self, view: &View, tiers: Tiers, beat: &Beat, reach: u32) -> bool {
         let (id, is_old) = (beat.member.id, beat.protocol == FIRST_PROTOCOL);
-        if view.newest().has(id) || view.lost().contains(&id) || beat.leaves || self.is_gone(&beat.member) {
+        if view.newest().has(id)
+            || view.lost().contains(&id)
+            || beat.leaves
+            || self.is_gone(view, &beat.member)
+        {
+            return false;
+        }
+        let is_outranked = view.newest().members().iter().any(|member| member.follows(&beat.member));
+        if is_outranked || !self.may_succeed(view, &beat.member) {
             return false;
         }
         match self.liveness.view(id) {
@@ -112,14 +120,16 @@ impl Peer {
 
     /// Whether a later incarnation of a member of the older layout is there.
     pub(crate) fn is_replaced(&self, view: &View, peer: PeerId) -> bool {
-        self.liveness.there(self.now.here).any(|beat| view.follows(&beat.member, peer))
+        self.liveness
+            .there(self.now.here)
+            .any(|beat| view.follows(&beat.member, peer) && self.may_succeed(view, &beat.member))
     }
 
     /// Whether a member that the ring waits for was restarted. Once its successor is a member, nobody waits for its memory.
     fn has_successor(&self, view: &View) -> bool {
         let is_restarted = |id: &PeerId| {
             let mut staying = self.liveness.there(self.now.here).filter(|beat| !beat.leaves);
-            staying.any(|beat| view.follows(&beat.member, *id))
+            staying.any(|beat| view.follows(&beat.member, *id) && self.may_succeed(view, &beat.member))
         };
         self.awaited_for(THERE).iter().any(is_restarted)
     }
@@ -131,11 +141,14 @@ impl Peer {
     }
 
     /// Whether a peer is dead for all that is known: silent for long, or there is a later incarnation of it.
-    fn is_gone(&self, member: &Member) -> bool {
+    fn is_gone(&self, view: &View, member: &Member) -> bool {
         let now = self.now.here;
         // A peer that has come back to a later view needs a moment to hear its members.
         (self.silence(member.id) >= self.patience_with(member.id) && now >= self.turned + 2 * THERE)
-            || self.liveness.there(now).any(|beat| beat.member.follows(member))
+            || self
+                .liveness
+                .there(now)
+                .any(|beat| beat.member.follows(member) && self.may_succeed(view, &beat.member))
             || self.has_gone_over(member.id)
     }
 

@@ -39,21 +39,15 @@ impl Peer {
                 self.calm = now + self.rules.max_delay();
             }
         }
-        let too_old = self.oldest_hint();
-        if self.contact < too_old.0 {
+        if self.contact < self.oldest_hint().0 {
             // Others may have forgotten meanwhile what was deleted. What counts they remember for this peer.
-            let (oldest, sync) = (view.oldest(), &self.sync);
-            let counts = |partition| oldest.owns(me, partition) && sync.is_synced(oldest, partition);
-            let others = self.partitions.iter_mut().filter(|(partition, _)| !counts(**partition));
-            for (partition, records) in others {
-                records.drop_old(too_old, |key| self.pins.oldest_write(*partition, key));
-            }
+            let oldest = view.oldest();
+            let counts = |partition| oldest.owns(me, partition) && self.sync.is_synced(oldest, partition);
+            let others: Vec<_> =
+                self.partitions.keys().copied().filter(|partition| !counts(*partition)).collect();
+            others.into_iter().for_each(|partition| self.drop_old_records(partition));
         }
-        self.strays.retain(|partition, _| !view.owns(me, *partition));
-        // Since when others may own it is not known here, but not before the last contact.
-        for partition in self.partitions.keys().filter(|partition| !view.owns(me, **partition)) {
-            self.strays.entry(*partition).or_insert(self.contact);
-        }
+        self.was_member |= view.has(me);
         if self.view.is_none() {
             self.sync.begin(view.oldest());
         }
@@ -66,6 +60,7 @@ impl Peer {
         self.sync.begin_view();
         // Whether it is the newest one shows when most members are in it.
         (self.view, self.turned, self.offer) = (Some(view), now, now);
+        self.note_strays();
         (self.voter, self.proposal, self.wanted) = (Voter::default(), None, None);
         self.promises = Promises::default();
         self.flush();
@@ -74,6 +69,15 @@ impl Peer {
         self.restart_requests();
         self.restart_listings();
         self.repair();
+    }
+
+    /// Notes which of its partitions belong to others. Since when is not known here, but not before the last contact.
+    pub(crate) fn note_strays(&mut self) {
+        let Some(view) = &self.view else { return };
+        self.strays.retain(|partition, _| !view.owns(self.me.id, *partition));
+        for partition in self.partitions.keys().filter(|partition| !view.owns(self.me.id, **partition)) {
+            self.strays.entry(*partition).or_insert(self.contact);
+        }
     }
 
     /// Another peer has sent its view.
@@ -88,13 +92,9 @@ impl Peer {
             }
             self.give_up_changes();
             self.view = None;
+            self.adopt_time_of(&view);
         }
         self.install_view(view);
-    }
-
-    fn end(&mut self) {
-        self.is_over = true;
-        self.out.push(Output::Over);
     }
 
     /// Proposes the next view, if one is needed and it is the turn of this peer.
@@ -109,12 +109,14 @@ impl Peer {
         if all.iter().filter(is_here).count() >= majority(all.len()) {
             self.contact = now;
         }
-        if self.liveness.there(now).any(|beat| beat.member.follows(&self.me)) {
-            return self.end();
+        if let Some(end) = self.end_for_later_incarnation(&view) {
+            self.is_over = true;
+            return self.out.push(end);
         }
         let lost = self.given_up(&view);
         let (voters, needed) = self.voters(&view, &lost);
-        let Some(rank) = self.rank_among(&voters, &lost).filter(|_| !self.is_fenced()) else {
+        let Some(rank) = self.rank_among(&voters, &lost).filter(|_| !self.is_fenced() && self.may_vote())
+        else {
             self.wanted = None;
             return;
         };
@@ -212,7 +214,7 @@ impl Peer {
         // A member that does not know of the loss proposes in vain, again and again: it must not outbid this one each time.
         self.round += if is_forced { 1_000 } else { 1 };
         let ballot = Ballot { round: self.round, by: self.me.id };
-        let proposal = Proposal::new(ballot, Arc::new(next), voters.clone(), needed);
+        let proposal = Proposal::new(ballot, Arc::new(self.with_disks(next)), voters.clone(), needed);
         self.proposal = Some((if is_forced { proposal.forced() } else { proposal }, self.now.here));
         voters.into_iter().for_each(|voter| self.send(voter, Body::Prepare(ballot)));
     }

@@ -62,11 +62,37 @@ impl Process {
         members.into_iter().filter_map(describe).collect()
     }
 
-    fn is_member(&self) -> bool {
+    pub(super) fn is_member(&self) -> bool {
         self.peer.view().is_some_and(|view| view.has(self.peer.id()))
     }
 
+    /// The peers whose messages are ignored for their clocks, if it needs them. They are not lost.
+    pub(super) fn clock_obstacle(&self) -> Option<String> {
+        let needs = |peer: &PeerId| self.peer.view().is_none_or(|view| view.has(*peer));
+        let (peer, ahead_ms) = self.peer.skewed_peers().find(|(peer, _)| needs(peer))?;
+        let direction = if ahead_ms > 0 { "behind" } else { "ahead of" };
+        Some(format!(
+            "the clock of this process is more than ten seconds {direction} that of {}, so they ignore each other: set the clocks of both machines",
+            self.name_of(peer)
+        ))
+    }
+
+    fn disk_obstacle(&self) -> Option<String> {
+        let missing = self.peer.members_with_missing_disks();
+        let missing = missing.into_iter().filter(|id| !self.peer.hears(*id));
+        let addresses: Vec<String> = missing.filter_map(|id| self.wire.address_of(id)).collect();
+        let names = named(addresses.clone())?;
+        Some(format!(
+            "{names} have started without their data_dir, and the ring needs what it holds: mount it and restart them; only if it is gone for good, run `ponos ring declare-lost {}`",
+            addresses.join(" ")
+        ))
+    }
+
     fn own_obstacle(&self) -> Option<String> {
+        self.clock_obstacle().or_else(|| self.disk_obstacle()).or_else(|| self.silence_obstacle())
+    }
+
+    fn silence_obstacle(&self) -> Option<String> {
         let awaited = self.peer.awaited_for(SILENCE);
         let addresses: Vec<String> = awaited.iter().filter_map(|id| self.wire.address_of(*id)).collect();
         if addresses.is_empty() {
@@ -80,6 +106,11 @@ impl Process {
         let unproven: BTreeSet<PeerId> = &awaited - &self.report.ended;
         let names = named(unproven.iter().map(|id| self.name_of(*id)))?;
         let pod = |id: &PeerId| self.finder.pod_of(&self.wire.entry_of(*id)?);
+        if unproven.iter().all(|id| self.peer.is_on_disk(*id)) {
+            return Some(format!(
+                "the ring waits for silent members: {names}; start them with their data_dir; only if that is gone for good, run {declare}"
+            ));
+        }
         let cure = if unproven.iter().any(|id| pod(id).is_some()) {
             "Kubernetes does not say that their processes have ended: restore their nodes or the network, or delete the pods (with --force if a node is gone)"
         } else if unproven.is_subset(&self.report.expired) && self.rules.loss == Loss::Proven {
@@ -119,7 +150,7 @@ impl Process {
     }
 
     /// The address of a member, with its pod.
-    fn name_of(&self, member: PeerId) -> String {
+    pub(super) fn name_of(&self, member: PeerId) -> String {
         let address = self.wire.address_of(member).unwrap_or_default();
         match self.wire.entry_of(member).and_then(|entry| self.finder.pod_of(&entry)) {
             Some(pod) => describe(&pod, &address),

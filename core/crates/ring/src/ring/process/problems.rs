@@ -9,6 +9,7 @@ use ponos_ring_model::membership::layout::{Sizes, Tiers};
 use ponos_ring_model::message::{Beat, FIRST_PROTOCOL};
 
 use super::Process;
+use super::machine_problems::ClockStep;
 use crate::wire::Contact;
 
 /// How often a peer warns of a trouble that lasts.
@@ -19,6 +20,9 @@ const LOOK: Duration = Duration::from_secs(1);
 
 /// How long a connection may be open before the heartbeats of its other end have to arrive.
 const CALL_BACK: Duration = Duration::from_secs(3);
+
+/// How long a join waits for the other members after a start from a disk. They may come much later, or only after this one.
+pub(super) const RESTORE_WAIT: Duration = Duration::from_secs(5);
 
 /// How many addresses a problem names.
 const NAMED: usize = 5;
@@ -35,6 +39,7 @@ pub(super) struct Warnings {
     clocks: (Instant, u64),
     /// When it looks for problems next, those that it found last, and those that it has logged.
     problems: (Instant, Vec<String>, Vec<String>),
+    pub(super) clock_step: ClockStep,
 }
 
 impl Warnings {
@@ -45,6 +50,7 @@ impl Warnings {
             obstacle: (now, None),
             clocks: (now, 0),
             problems: (now, Vec::new(), Vec::new()),
+            clock_step: ClockStep::default(),
         }
     }
 }
@@ -73,13 +79,14 @@ impl Process {
             self.announce_troubles();
             self.warnings.obstacle = (now + LOOK, self.obstacle());
         }
+        self.note_clock_steps();
         self.warn_of_problems();
         if now < self.warnings.members {
             return;
         }
         let awaited = self.awaited();
         self.warnings.members = now + if awaited.is_empty() { LOOK } else { WARN };
-        if !awaited.is_empty() {
+        if !awaited.is_empty() && self.clock_obstacle().is_none() {
             tracing::warn!(
                 target: "ponos::ring", peers = awaited.join(","),
                 "the ring cannot go on without silent members: reconnect or restart them, or call declare_lost"
@@ -134,6 +141,8 @@ impl Process {
         }
         problems.extend(self.obstacle());
         problems.extend(self.network_problems());
+        problems.extend(self.clock_problems());
+        problems.extend(self.disk_problems());
         let members = self.peer.view().map(|view| view.members()).unwrap_or_default();
         let relayed = members.iter().filter(|id| self.peer.relay_to(**id).is_some());
         problems.extend(named(relayed.filter_map(|id| self.wire.address_of(*id))).map(|peers| {
@@ -241,8 +250,9 @@ impl Process {
     pub(in super::super) fn has_joined(&self) -> bool {
         self.peer.view().is_some_and(|view| {
             // One that is there to declare members lost may wait no longer than for the first heartbeats.
-            let has_met = || self.peer.is_ready() || time::since(self.began) >= 2 * LOOK;
-            if self.rules.is_client { has_met() } else { view.newest().has(self.peer.id()) }
+            let has_met = || self.peer.is_ready() || self.clock.uptime() >= 2 * LOOK;
+            let is_awaited = self.peer.is_restoring() && self.clock.uptime() < RESTORE_WAIT;
+            if self.rules.is_client { has_met() } else { view.newest().has(self.peer.id()) && !is_awaited }
         })
     }
 

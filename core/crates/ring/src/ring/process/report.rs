@@ -30,11 +30,10 @@ impl Process {
         let mut ended = self.rebooted(&silent);
         let (is_unlisted, found) = (self.finder.is_unlisted(), self.finder.found());
         if found.has_ended {
-            tracing::error!(target: "ponos::ring", "this peer ends: its registry says that it is gone, so the others give it up");
-            self.tasks.stop();
+            self.end("its registry says that it is gone, so the others give it up");
         }
         let with = |fate| silent.iter().copied().filter(|id| found.fates.get(id) == Some(&fate)).collect();
-        let here = |at: Instant| time::whole_ms(at.saturating_duration_since(self.began));
+        let here = |at: Instant| time::whole_ms(self.clock.uptime_at(at));
         let lease = found
             .registration
             .as_ref()

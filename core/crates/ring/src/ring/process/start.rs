@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use foldhash::HashMap;
+use futures_util::future::OptionFuture;
 use ponos_base::rt::Tasks;
 use ponos_base::time;
 use ponos_base::url::{Lost, PeerUrl, Role};
@@ -22,8 +23,9 @@ use super::super::checks::{check_protection, count_others};
 use super::super::command::Handlers;
 use super::super::events::Events;
 use super::super::lag::Lag;
+use super::disk::Disk;
 use super::problems::Warnings;
-use super::{Handle, Process, Runner, begin};
+use super::{Clock, Handle, Process, Runner, incarnation};
 use crate::discovery::{Authority, Discovery, Finder, check_files};
 use crate::wire::{Arrive, Settings, Tls, Wire};
 
@@ -40,10 +42,15 @@ impl Process {
         tasks: Arc<Tasks>,
     ) -> Result<(String, Handle)> {
         check_files(&url.ring.peers)?;
+        // Before it listens: no peer waits for one that reads its disk.
+        let opened =
+            OptionFuture::from(url.data_dir.as_ref().map(|folder| Disk::open(folder, &url.ring.name)));
+        let (disk, replay) = opened.await.transpose()?.unzip();
+        let (image, addresses) = replay.map(|replay| (replay.image, replay.addresses)).unzip();
         let peer = Handle::default();
         let arrives = peer.clone();
         let arrive = Arc::new(move |arrival| arrives.with(|process| process.arrive(arrival)));
-        let wire = wire(&url, lends_sockets, arrive, tasks.clone()).await?;
+        let mut wire = wire(&url, lends_sockets, arrive, tasks.clone()).await?;
         let address = wire.address().to_owned();
         let port = [&address, &url.ring.listen].iter().find_map(|at| at.rsplit_once(':')?.1.parse().ok());
         let registry = url
@@ -53,11 +60,16 @@ impl Process {
         let authority = registry.transpose()?.or_else(|| discovery.map(Authority::new));
         let finder = Finder::start(authority, &url.ring.peers, &address, &tasks);
         let (seat, rules) = (seat(&url, &address), rules(&url, &address).await);
+        image.iter().try_for_each(|image| incarnation::check_owner(image, seat, &url))?;
+        let model = incarnation::begin(seat, rules, image, 0);
+        wire.name(&model);
+        wire.recall(addresses.unwrap_or_default());
         let (ended, ran) = mpsc::channel(ENDED);
         let process = Self {
             seat,
             rules,
-            peer: begin(&wire, seat, rules),
+            last: model.first_number(),
+            peer: model,
             wire,
             finder,
             handlers: Handlers::new(tasks.clone(), ended, url.ring.max_value),
@@ -74,14 +86,18 @@ impl Process {
             flush: Arc::default(),
             handle: peer.clone(),
             follow_ups: VecDeque::new(),
-            last: 0,
             leaving: Vec::new(),
-            began: time::now(),
+            is_stopping: false,
+            clock: Arc::new(Clock::new()),
+            disk,
             lag: Lag::default(),
             warnings: Warnings::new(),
         };
         tasks.spawn(peer.clone().flush(process.flush.clone()));
-        *peer.0.lock() = Some(process);
+        if let Some(flushed) = process.flushed() {
+            tasks.spawn(peer.clone().follow_disk(flushed));
+        }
+        *peer.process.lock() = Some(process);
         tasks.spawn(Runner { peer: peer.clone(), ran }.run());
         Ok((address, peer))
     }

@@ -91,8 +91,9 @@ impl Process {
         let Some(Definition { prefix, function, .. }) = self.steps.get(&command) else {
             return Some(Input::Stepped(key, Err(Failure::Undefined)));
         };
-        let (now, most) = (time::wall().max(Duration::from_millis(now)), self.url.ring.max_value);
-        let mut state = KeyState { key: key.slice(key.len().min(*prefix)..), now, state };
+        let (now, most) = (self.clock.time().max(Duration::from_millis(now)), self.url.ring.max_value);
+        let wall_ms = self.clock.on_wall(time::whole_ms(now));
+        let mut state = KeyState { key: key.slice(key.len().min(*prefix)..), now, wall_ms, state };
         let (name, calls) = match function {
             Function::Inline(step) => {
                 let returned = caught(async { step(&mut state, &payload) }).now_or_never()?;

@@ -7,11 +7,9 @@ use std::collections::hash_map::Entry;
 use std::time::Duration;
 
 use foldhash::HashMap;
-use ponos_base::time;
 use ponos_model::error::Result;
 use ponos_ring_model::data::counter::{self, Parts, Uncounted};
 use ponos_ring_model::data::record::Key;
-use ponos_ring_model::data::stamp::Stamp;
 use ponos_ring_model::membership::quorum::Level;
 use ponos_ring_model::message::FIRST_PROTOCOL;
 use ponos_ring_model::request::{Op, Options};
@@ -40,7 +38,7 @@ impl Multistore {
         let (store, (answer, sum)) = (self.store(), oneshot::channel());
         let batch_key = (store.key(key), store.options(options.answers, options.timeout, options.stand_in));
         let shared = &store.ring().shared;
-        let closed = || crate::ring::closed().at(NAME, self.name());
+        let closed = || store.ring().closed().at(NAME, self.name());
         store.ring().peer(|_| ()).map_err(|_| closed())?;
         match shared.counting.lock().waiting.entry(batch_key.clone()) {
             Entry::Occupied(mut waiting) => waiting.get_mut().push((by, answer)),
@@ -85,7 +83,7 @@ impl Multistore {
         let (counting, full_key) = (&self.store().ring().shared.counting, self.store().key(key));
         let read = self.store().options(options.answers, options.timeout, options.stand_in);
         let found = self.found(NAME, key, read).await?;
-        let now = Stamp::at(time::wall_ms());
+        let now = self.store().ring().clock().now();
         if counter::fold(&found, now).is_some()
             && let Err(error) = self.fold(key, found.values().len()).await
         {
@@ -116,7 +114,7 @@ impl Multistore {
             return Ok(());
         }
         let found = self.found(NAME, key, store.options(Some(Level::All), Some(FOLD), false)).await?;
-        let Some(edit) = counter::fold(&found, Stamp::at(time::wall_ms())) else { return Ok(()) };
+        let Some(edit) = counter::fold(&found, self.store().ring().clock().now()) else { return Ok(()) };
         store
             .call(NAME, key, Op::Edit(edit), store.options(Some(Level::Quorum), Some(FOLD), false))
             .await
@@ -135,7 +133,8 @@ mod tests {
     #[tokio::test]
     async fn a_counter_that_old_processes_have_filled_counts_on() -> Result<()> {
         let counters = Ring::join("ring://127.0.0.1:0").await?.multistore("m")?;
-        let (store, stamp) = (counters.store(), Stamp::at(time::wall_ms() - 2 * counter::FROZEN));
+        let (store, stamp) =
+            (counters.store(), counters.store().ring().clock().now().minus(2 * counter::FROZEN));
         for by in 1..=MOST as u64 {
             let own = Span::only(Version { stamp, by, change: 0 }, stamp);
             let part = Op::Edit(Edit { value: Some("2".into()), own, ..Edit::default() });

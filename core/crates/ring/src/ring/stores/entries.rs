@@ -126,7 +126,8 @@ impl Entries {
     async fn fill(&mut self) -> Result<()> {
         if self.found.is_empty() {
             let page = self.store.next_page(&mut self.next, self.values).await?;
-            self.found = page.into_iter().map(|(key, record)| (key, Found::of(Some(record)))).collect();
+            self.found =
+                page.into_iter().map(|(key, record)| (key, self.store.found(Some(record)))).collect();
         }
         Ok(())
     }

@@ -8,7 +8,7 @@ use ponos_model::error::{Error, Result, quoted};
 use ponos_ring_model::data::counter::{self, Uncounted};
 use ponos_ring_model::data::record::Record;
 use ponos_ring_model::data::siblings::{Edit, Sibling, Siblings};
-use ponos_ring_model::data::stamp::{Stamp, Version};
+use ponos_ring_model::data::stamp::Version;
 use ponos_ring_model::membership::quorum::Level;
 use ponos_ring_model::request::{Done, Op, Options};
 
@@ -86,7 +86,7 @@ impl Multistore {
     pub async fn page(&self, after: &str) -> Result<Vec<(String, Vec<Sibling>)>> {
         let mut next = Some(self.store.behind(after)?);
         let page = self.store.next_page(&mut next, true).await?;
-        let values = |record: Record| record.siblings().map(live).unwrap_or_default();
+        let values = |record: Record| record.siblings().map(|found| self.live(found)).unwrap_or_default();
         Ok(page.into_iter().map(|(key, record)| (key, values(record))).collect())
     }
 
@@ -201,7 +201,7 @@ impl Multistore {
         const NAME: &str = "multistore.count";
         let options = self.store.options(options.answers, options.timeout, false);
         let found = self.found(NAME, key, options).await?;
-        counter::sum(&found, Stamp::at(time::wall_ms())).map_err(|why| self.uncounted(NAME, key, why))
+        counter::sum(&found, self.store.ring().clock().now()).map_err(|why| self.uncounted(NAME, key, why))
     }
 
     pub(crate) fn uncounted(&self, operation: &'static str, key: &str, why: Uncounted) -> Error {
@@ -229,7 +229,7 @@ impl Multistore {
 
     async fn read(&self, operation: &'static str, key: &str, options: ReadOptions) -> Result<Vec<Sibling>> {
         let options = self.store.options(options.answers, options.timeout, false);
-        Ok(live(&self.found(operation, key, options).await?))
+        Ok(self.live(&self.found(operation, key, options).await?))
     }
 
     /// Writes a value, or deletes, in place of those that are `replaced`.
@@ -249,35 +249,49 @@ impl Multistore {
             seen
         } else {
             let mut read = self.store.call(operation, key, Op::Get, options).await?;
-            if value.is_none() && read.hinted > 0 && versions(&read, &replaced).is_empty() {
+            if value.is_none() && read.hinted > 0 && self.versions(&read, &replaced).is_empty() {
                 // Only owners can say that there is nothing to remove.
                 read = self.store.call(operation, key, Op::Get, Options { sloppy: false, ..options }).await?;
             }
-            let replaces = versions(&read, &replaced);
+            let replaces = self.versions(&read, &replaced);
             if value.is_none() && replaces.is_empty() {
                 let Done { acks, strong, .. } = read;
                 return Ok(Kept { version: Version::default(), acks, hinted: 0, strong }); // it would only take room
             }
             replaces
         };
-        let expires = ttl.map(|ttl| time::wall_ms() + time::whole_ms(ttl)).filter(|_| value.is_some());
+        let ttl = ttl.filter(|_| value.is_some());
+        let expires = ttl.map(|ttl| self.store.ring().clock().deadline(time::whole_ms(ttl)));
         let op = Op::Edit(Edit { value, expires, replaces, ..Edit::default() });
         let Done { record, acks, hinted, strong, .. } = self.store.call(operation, key, op, options).await?;
         let version = record.as_ref().and_then(Record::siblings).map(|made| made.seen().newest());
         Ok(Kept { version: version.unwrap_or_default(), acks, hinted, strong })
     }
-}
 
-/// The versions of those values of a read that are `wanted`.
-fn versions(read: &Done, wanted: impl Fn(&Bytes) -> bool) -> Vec<Version> {
-    let found = read.record.as_ref().and_then(Record::siblings).map(live).unwrap_or_default();
-    found.iter().filter(|sibling| wanted(&sibling.value)).map(|sibling| sibling.version).collect()
-}
+    /// The versions of the wanted values that a read has found.
+    fn versions(&self, read: &Done, wanted: impl Fn(&Bytes) -> bool) -> Vec<Version> {
+        let found = read.record.as_ref().and_then(Record::siblings).map(|found| self.live(found));
+        found
+            .iter()
+            .flatten()
+            .filter(|sibling| wanted(&sibling.value))
+            .map(|sibling| sibling.version)
+            .collect()
+    }
 
-/// The values that have not expired.
-fn live(found: &Siblings) -> Vec<Sibling> {
-    let now = Stamp::at(time::wall_ms());
-    found.values().iter().filter(|sibling| sibling.is_live(now)).cloned().collect()
+    /// The values that have not expired, with their deadlines by the wall clock.
+    fn live(&self, found: &Siblings) -> Vec<Sibling> {
+        let clock = self.store.ring().clock();
+        let now = clock.now();
+        let shown = |sibling: &Sibling| {
+            Sibling::new(
+                sibling.value.clone(),
+                sibling.version,
+                sibling.expires.map(|end| clock.on_wall(end)),
+            )
+        };
+        found.values().iter().filter(|sibling| sibling.is_live(now)).map(shown).collect()
+    }
 }
 
 /// Each value once, in the order in which they were written first.

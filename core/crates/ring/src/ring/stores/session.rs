@@ -26,7 +26,9 @@ impl Store {
             options.level = match wider(options.level, owners) {
                 Some(level) => level,
                 // No hint is so old. The key was deleted since, and the owners have forgotten that.
-                None if least.stamp.ms() + Rules::default().max_delay() < time::wall_ms() => return Ok(done),
+                None if least.stamp.plus(Rules::default().max_delay()) < self.ring().clock().now() => {
+                    return Ok(done);
+                }
                 None => {
                     let message = format!(
                         "no peer that keeps key {} has min_version {least} yet: try again if it is a version of this key",

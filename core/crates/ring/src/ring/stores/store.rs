@@ -15,7 +15,7 @@ use ponos_ring_model::data::change::Change;
 use ponos_ring_model::data::page::{Page, Wanted};
 use ponos_ring_model::data::record::{Key, Record};
 use ponos_ring_model::data::siblings::MOST;
-use ponos_ring_model::data::stamp::{Stamp, Version};
+use ponos_ring_model::data::stamp::Version;
 use ponos_ring_model::membership::layout::TIERS;
 use ponos_ring_model::membership::quorum::Level;
 use ponos_ring_model::request::{Done, Op, Options, Unmet, Why};
@@ -207,7 +207,7 @@ impl Store {
             Some(least) => Box::pin(self.read_at_least(key, least, options)).await,
             None => self.call("store.get", key, Op::Get, options).await,
         };
-        done.map(Found::new)
+        done.map(|done| self.found(done.record))
     }
 
     /// Returns what several keys have, in their order: 1,000 at most.
@@ -234,8 +234,8 @@ impl Store {
         let answers = self.ring.peer(call).map_err(placed)?;
         let mut found = Vec::with_capacity(answers.len());
         for answer in answers {
-            let done = answer.await.map_err(|_| placed(crate::ring::closed()))?;
-            found.push(Found::new(done.map_err(|unmet| placed(self.ring.explain(unmet_error(unmet))))?));
+            let done = answer.await.map_err(|_| placed(self.ring.closed()))?;
+            found.push(self.found(done.map_err(|unmet| placed(self.ring.unmet_error(unmet)))?.record));
         }
         Ok(found)
     }
@@ -267,8 +267,8 @@ impl Store {
         let options = self.options(None, None, false);
         self.check(operation, options).map_err(placed)?;
         let answer = self.ring.peer(|peer| peer.call(Key::new(), Op::List(wanted), options));
-        let answer = answer.map_err(placed)?.await.map_err(|_| placed(crate::ring::closed()))?;
-        Ok(answer.map_err(|unmet| placed(self.ring.explain(unmet_error(unmet))))?.page.unwrap_or_default())
+        let answer = answer.map_err(placed)?.await.map_err(|_| placed(self.ring.closed()))?;
+        Ok(answer.map_err(|unmet| placed(self.ring.unmet_error(unmet)))?.page.unwrap_or_default())
     }
 
     /// Sets a key.
@@ -339,7 +339,7 @@ impl Store {
         self.check_value(&value).map_err(|error| error.at(operation, &self.name))?;
         let ttl = options.ttl.map(time::whole_ms);
         Ok(match options.when.clone().read() {
-            None => Op::Put(Some(value), ttl.map(|ttl| time::wall_ms() + ttl)),
+            None => Op::Put(Some(value), ttl.map(|ttl| self.ring.clock().deadline(ttl))),
             Some((when, if_version)) => {
                 Op::Change(Change { op: op::Op::Set { value, ttl, when }, if_version, ttl: None })
             }
@@ -456,8 +456,8 @@ impl Store {
     ) -> Result<Done> {
         let placed = |error: Error| error.at(operation, &self.name);
         // What was given to the peer may have been sent before it ended.
-        let answer = answer.await.map_err(|_| placed(crate::ring::closed().with_maybe_applied(writes)))?;
-        let done = answer.map_err(|unmet| placed(self.ring.explain(unmet_error(unmet))))?;
+        let answer = answer.await.map_err(|_| placed(self.ring.closed().with_maybe_applied(writes)))?;
+        let done = answer.map_err(|unmet| placed(self.ring.unmet_error(unmet)))?;
         match done.refused {
             Some(Refusal::RevisionDiffers) => Err(placed(Error::conflict(format!(
                 "key {}: another write has changed the key",
@@ -487,6 +487,15 @@ impl Store {
         }
     }
 
+    /// What a record is for a caller.
+    pub(crate) fn found(&self, record: Option<Record>) -> Found {
+        let clock = self.ring.clock();
+        let live = record.filter(|record| record.value_at(clock.now()).is_some());
+        let version = live.as_ref().map(|record| record.version);
+        let expires = live.as_ref().and_then(|record| record.expires).map(|deadline| clock.on_wall(deadline));
+        Found { value: live.and_then(|record| record.value), version, expires }
+    }
+
     /// The key on the ring. What is in braces is in the user's part, and so decides about the partition in all stores alike.
     pub(crate) fn key(&self, key: &str) -> Key {
         let mut full_key = BytesMut::with_capacity(self.name.len() + 2 + key.len());
@@ -501,21 +510,6 @@ impl Store {
 impl Kept {
     fn new(Done { record, acks, hinted, strong, .. }: Done) -> Self {
         Self { version: record.map(|record| record.version).unwrap_or_default(), acks, hinted, strong }
-    }
-}
-
-impl Found {
-    fn new(done: Done) -> Self {
-        Self::of(done.record)
-    }
-
-    /// What a record is for a caller.
-    pub(crate) fn of(record: Option<Record>) -> Self {
-        let now = Stamp::at(time::wall_ms());
-        let live = record.filter(|record| record.value_at(now).is_some());
-        let version = live.as_ref().map(|record| record.version);
-        let expires = live.as_ref().and_then(|record| record.expires);
-        Self { value: live.and_then(|record| record.value), version, expires }
     }
 }
 
@@ -537,8 +531,14 @@ pub(crate) fn no_memory() -> Error {
     Error::new(ErrorKind::Limited, message)
 }
 
-/// The error for a request that was given up.
-fn unmet_error(Unmet { acks, wanted, why, maybe_applied }: Unmet) -> Error {
+impl Ring {
+    /// The error for a request that was given up.
+    pub(crate) fn unmet_error(&self, unmet: Unmet) -> Error {
+        self.explain(error_of(unmet, self))
+    }
+}
+
+fn error_of(Unmet { acks, wanted, why, maybe_applied }: Unmet, ring: &Ring) -> Error {
     let message = match why {
         Why::Outside => {
             return Error::unavailable("this peer is not in the ring at the moment; try again");
@@ -562,7 +562,7 @@ fn unmet_error(Unmet { acks, wanted, why, maybe_applied }: Unmet) -> Error {
                 "a store with fewer copies than the ring needs Ponos 0.2 or later on all members: upgrade them first",
             );
         }
-        Why::Closing => return crate::ring::closed(),
+        Why::Closing => return ring.closed(),
         Why::Late => format!("{acks} of {wanted} peers have answered in time"),
         Why::Full => {
             let message = format!(
