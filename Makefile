@@ -48,7 +48,7 @@ demo: ## run the departures demo, consumers killed on the way: [LANG=rust|python
 demo-pool: ## count the same flights with a worker pool, in memory and on Redis: [LANG=rust|python|node|go|all] [URL=sqlite://flights.db|postgres://…|redis://…]
 	@tools/demo.sh --pool $(DEMO)
 
-demo-ring: ## count the same flights on a ring of peers, without a server; peers are killed on the way: [LANG=all]
+demo-ring: ## count the same flights on a ring of peers, without a server; peers are killed on the way, also all at once: [LANG=all]
 	@$(if $(filter all,$(LANG)),tools/demo.sh --ring,cargo run --release -p ponos-example-departures --bin ponos-example-ring)
 
 check: toolchains ## after each edit: formats, lints, generated files and unit tests
