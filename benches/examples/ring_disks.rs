@@ -66,10 +66,10 @@ async fn main() -> Outcome {
     Ok(())
 }
 
-/// The writes a second, after a first write has succeeded.
+/// The writes a second, once all members take writes.
 async fn rate(write: impl AsyncFn(String) -> Outcome) -> Outcome<f64> {
     let began = Instant::now();
-    while let Err(error) = write("first".to_owned()).await {
+    while let Err(error) = try_join_all((0..CALLERS).map(|_| write("first".to_owned()))).await {
         if began.elapsed() > Duration::from_secs(30) {
             return Err(error);
         }

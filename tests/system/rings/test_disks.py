@@ -117,7 +117,7 @@ def test_the_ring_waits_for_folders_that_it_needs(tmp_path, cure):
             )
 
         for join in [threads.submit(join_without_folder, number) for number in (1, 2)]:
-            with pytest.raises(ponos.UnavailableError, match="without their data_dir.*mount it"):
+            with pytest.raises(ponos.UnavailableError, match=r"without their data_dir.*mount it"):
                 join.result()
         with pytest.raises(ponos.QuorumError):
             ring.store("users").get("ann", timeout=1)

@@ -15,7 +15,7 @@ pub const BEAT: u64 = 500;
 /// How long somebody is taken to be there after the last sign of life.
 pub const THERE: u64 = 3 * BEAT;
 /// How old an echo may be. It covers a round trip on a slow network, and some lost heartbeats.
-pub(crate) const ECHO: u64 = 10 * BEAT;
+const ECHO: u64 = 10 * BEAT;
 /// How long somebody may still be there, behind a network that loses many messages.
 pub const MAYBE_THERE: u64 = 20 * BEAT;
 

@@ -17,8 +17,8 @@ const SLEW_PERIOD_MS: u64 = 2_000;
 /// In the same time, a client whose clock runs fast goes back by at most this much.
 const MAX_CLIENT_SLEW_MS: i64 = 10;
 
-/// A wall clock that is less than this ahead of the median counts as right.
-const MAX_DELAY_MS: i64 = 3_000;
+/// After a restart, a heartbeat counts if it is less late than this. So a wall clock that is less ahead of the median may be right.
+pub(crate) const MAX_DELAY_MS: u64 = 3_000;
 
 /// A peer that was behind by more than this has stood still, and its monotonic clock with it.
 const MIN_STANDSTILL_MS: i64 = 1_000;
@@ -272,7 +272,9 @@ impl Timekeeper {
         let floor = counted().filter_map(|(_, reading)| reading.floor).chain(self.floor).max();
         // The clocks of others look late by the delay of their heartbeats.
         let own = self.own_wall();
-        let wall = median(walls).filter(|median| !(0..MAX_DELAY_MS).contains(&(own - median))).unwrap_or(own);
+        let wall = median(walls)
+            .filter(|median| !(0..MAX_DELAY_MS.cast_signed()).contains(&(own - median)))
+            .unwrap_or(own);
         self.guess(floor.map_or(wall, |floor| floor.max(wall)));
     }
 

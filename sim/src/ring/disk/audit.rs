@@ -9,6 +9,7 @@ use ponos_ring_model::message::{Body, Message};
 use ponos_ring_model::peer::{Input, Output};
 use ponos_ring_model::request::{Done, Op};
 
+use super::super::history::{Act, Way};
 use super::super::wire::journal::Batch;
 use super::super::world::World;
 use super::Disk;
@@ -155,7 +156,11 @@ impl World {
         let is_early = |output: &&Output| match output {
             Output::Send(to, message) | Output::SendSoon(to, message) => disk.is_early(*to, message),
             Output::Reply(call, Ok(Done { record: Some(record), .. })) => {
-                matches!(cause, Cause::Get(get) if get == call) && disk.is_unflushed(record)
+                let is_local_read = matches!(cause, Cause::Get(get) if get == call);
+                let call = self.history.calls.get(*call as usize - 1);
+                let has_all_acks =
+                    call.is_some_and(|call| call.act == Act::Set && Way::of(call.key) == Way::Wide);
+                (is_local_read || has_all_acks) && disk.is_unflushed(record)
             }
             _ => false,
         };

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use ponos::model::ring::data::stamp::Version;
 
 use super::super::fault::Fault;
-use super::super::history::{Act, Call, EPOCH, Found, Outcome, Way};
+use super::super::history::{Act, Call, Found, Outcome, Way};
 use super::{Breaks, Seen};
 
 /// Whether `last` is a later change of this write, with the lower version that it gets when its peer returns to the ring.
@@ -19,6 +19,21 @@ fn is_changed_in_a_split(written: Version, last: Version) -> bool {
 fn may_lapse(seen: &Seen<'_>, call: &Call) -> bool {
     let outlasts = |(at, fault): &(u64, Fault)| matches!(fault, Fault::PowerCut(_, time) if *time >= seen.case.rules.max_delay() && *at >= call.began);
     Way::of(call.key) == Way::Loose && seen.case.faults.iter().any(outlasts)
+}
+
+/// Whether a key may have been deleted by this version or after it, so long before a read that its owners have forgotten it. Only a run with
+/// hours without power is long enough.
+fn may_be_forgotten(seen: &Seen<'_>, read: &Call, version: Version) -> bool {
+    let is_old = |call: &&Call| call.key == read.key && call.began + seen.case.rules.remember < read.began;
+    let mut ends = seen
+        .history
+        .calls
+        .iter()
+        .filter(is_old)
+        .filter(|call| matches!(call.act, Act::Delete | Act::Remove(_) | Act::Lend));
+    ends.any(|call| {
+        call.outcome == Outcome::Unknown || call.written().is_some_and(|end| end.version >= version)
+    })
 }
 
 pub(super) fn check(seen: &Seen<'_>) -> Breaks {
@@ -44,10 +59,7 @@ pub(super) fn check(seen: &Seen<'_>) -> Breaks {
         Outcome::Done(Some(last)) if is_changed_in_a_split(written.version, last.version) => false,
         // Of two deletions any will do. A changed value gets a lower version when its ring meets an older one, and is still the write.
         Outcome::Done(Some(last)) => last.version < written.version && last.value != written.value,
-        // Only after hours without power is a run long enough to forget a deletion.
-        Outcome::Done(None) if written.value.is_none() => {
-            EPOCH + last[key].began < written.version.stamp.ms() + seen.case.rules.remember
-        }
+        Outcome::Done(None) => !may_be_forgotten(seen, last[key], written.version),
         _ => true,
     });
     lost.map(|(key, (written, _))| format!("key {key} had {written:?}, and has {:?}", last[&key])).collect()

@@ -6,10 +6,10 @@ use super::Peer;
 use crate::PeerId;
 use crate::commands::tenure::Tenures;
 use crate::data::stamp::{AHEAD, Clock};
-use crate::liveness::{BEAT, ECHO};
+use crate::liveness::BEAT;
 use crate::membership::view::{View, ViewId};
 use crate::message::{Beat, Body, Echo, Message, OWN_TIME};
-use crate::timekeeper::{Clocks, Moment, Now};
+use crate::timekeeper::{Clocks, MAX_DELAY_MS, Moment, Now};
 
 /// After its start, a peer gives the members this long to answer before it sets the time with only some of them.
 const ROLL_CALL_MS: u64 = 2 * BEAT;
@@ -78,7 +78,7 @@ impl Peer {
 
     /// After a restart: whether a heartbeat may have waited on its way, or for the last process. Its clocks would be behind.
     fn may_be_old(&self, echo: &Echo) -> bool {
-        let is_recent = echo.heard.is_some_and(|sent| self.now.here < sent + ECHO);
+        let is_recent = echo.heard.is_some_and(|sent| self.now.here < sent + MAX_DELAY_MS);
         let knows_start = echo.marks.known.map(|mark| mark.token) == self.start_token();
         self.timekeeper.is_restored() && !(is_recent && knows_start)
     }
