@@ -94,7 +94,7 @@ async fn a_paused_queue_stops_kinds_that_have_had_no_task_and_the_doctors_comman
 
     let problems = problems(&site, "");
     assert_eq!(column(&problems, "where"), ["django images"]);
-    assert_eq!(entries(&site, "").len(), IMAGES.len());
+    assert_eq!(entries(&site, "").len(), 2, "one for each kind of the queue that the worker has");
     site.ok(problems[0]["commands"][0].as_str().unwrap().strip_prefix("ponos ").unwrap());
     reaches(&image, TaskState::Done).await;
 }
