@@ -47,7 +47,7 @@ async fn main() -> Outcome {
     match &words[..] {
         [url] if url.starts_with("ring:") => {
             let _peer = Ring::join(url).await?;
-            std::future::pending().await
+            std::future::pending::<()>().await;
         }
         [_] => println!("ring in memory: {:.0} writes a second", ring_rate(None).await?),
         [folder, etcd] => {
