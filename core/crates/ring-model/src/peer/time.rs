@@ -118,7 +118,10 @@ impl Peer {
             }
             self.timekeeper.raise_floor_to(from);
         } else if !self.timekeeper.is_set() || self.time_source != Some(theirs.ring.0) {
-            self.adopt_time(from, theirs);
+            // A peer that is no member may have been cut off since it got a late heartbeat.
+            if self.view.as_ref().is_none_or(|view| view.has(from) || theirs > view.id()) {
+                self.adopt_time(from, theirs);
+            }
         } else if self.view.as_ref().is_none_or(|view| view.has(from) || theirs >= view.id()) {
             self.timekeeper.catch_up_with(from);
         }
