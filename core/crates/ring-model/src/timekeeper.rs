@@ -6,7 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::PeerId;
-use crate::liveness::THERE;
+
+/// The clocks of a peer count for as long as its heartbeat does.
+const READING_LIFE_MS: u64 = 1_500;
 
 /// Smaller differences between two peers are left as they are.
 const TOLERANCE_MS: i64 = 20;
@@ -217,7 +219,7 @@ impl Timekeeper {
             floor,
             is_set: clocks.is_set,
         };
-        self.readings.retain(|_, reading| here < reading.at + THERE);
+        self.readings.retain(|_, reading| here < reading.at + READING_LIFE_MS);
         self.readings.insert(peer, reading);
     }
 
@@ -232,7 +234,7 @@ impl Timekeeper {
 
     fn recent(&self) -> impl Iterator<Item = (PeerId, &Reading)> {
         let readings = self.readings.iter().map(|(peer, reading)| (*peer, reading));
-        readings.filter(|(_, reading)| self.machine().here < reading.at + THERE)
+        readings.filter(|(_, reading)| self.machine().here < reading.at + READING_LIFE_MS)
     }
 
     /// The peers whose clocks it has heard lately.

@@ -7,7 +7,6 @@
 //! When the log is much larger than the records, the peer writes all partitions again, and then [trims](Entry::Trim) the log.
 
 pub mod image;
-pub(crate) mod journal;
 pub mod lineage;
 
 use std::collections::BTreeMap;

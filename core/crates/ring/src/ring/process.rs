@@ -43,6 +43,7 @@ pub(super) use self::channels::current;
 pub(super) use self::clock::Clock;
 use self::disk::Disk;
 pub(super) use self::disk::Flushed;
+use self::machine_problems::ClockStep;
 use self::problems::Warnings;
 pub(super) use self::steps::{Definition, Function};
 use super::command::{Handlers, Ran};
@@ -168,6 +169,7 @@ pub(super) struct Process {
     disk: Option<Disk>,
     lag: Lag,
     warnings: Warnings,
+    clock_step: ClockStep,
 }
 
 impl Process {

@@ -1,6 +1,7 @@
 //! A peer with a [disk](crate::disk): what it saves, which outputs wait for that, and how it starts again.
 
 mod compaction;
+mod journal;
 mod restore;
 mod saving;
 pub(super) mod witness;
@@ -8,11 +9,11 @@ pub(super) mod witness;
 use std::collections::BTreeMap;
 
 use self::compaction::Compaction;
+use self::journal::Journal;
 use self::restore::Restoring;
 use self::saving::Commitments;
 use crate::PeerId;
 use crate::data::stamp::Stamp;
-use crate::disk::journal::Journal;
 use crate::disk::lineage::{Lineage, Mark};
 
 #[derive(Clone, Debug, Default)]

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::Disk;
+use super::journal::Journal;
 use super::saving::CEILING_LEAD_MS;
 use crate::PeerId;
 use crate::bulletin::Bulletin;
@@ -15,7 +16,6 @@ use crate::data::seen::Written;
 use crate::data::stamp::{Clock, Stamp, Version};
 use crate::disk::State;
 use crate::disk::image::Image;
-use crate::disk::journal::Journal;
 use crate::disk::lineage::Mark;
 use crate::liveness::THERE;
 use crate::membership::layout::Member;

@@ -28,7 +28,7 @@ impl Process {
         // A test clock moves the ring's time on purpose.
         let lead_ms = self.peer.lead_over_wall_clocks().filter(|_| !time::settable::is_on());
         let agree = self.peer.wrong_wall_clocks().is_empty();
-        let steps = &mut self.warnings.clock_step;
+        let steps = &mut self.clock_step;
         // A new ring begins at the time of the wall clocks.
         if self.peer.restarts() == 0 && self.peer.view().is_some_and(|view| view.number() == 1) {
             steps.lead_ms.get_or_insert(0);
@@ -46,7 +46,7 @@ impl Process {
         let wrong = wrong.map(|peers| {
             format!("the wall clock of {peers} differs by more than two seconds from the median of the members: check the clocks of all machines; no time to live depends on them")
         });
-        let step = self.warnings.clock_step.last.filter(|(at, _)| time::since(*at) < STEP_REPORT);
+        let step = self.clock_step.last.filter(|(at, _)| time::since(*at) < STEP_REPORT);
         let step = step.map(|(_, step_ms)| {
             let direction = if step_ms < 0 { "back" } else { "forward" };
             let seconds = (step_ms.unsigned_abs() + 500) / 1_000;

@@ -9,7 +9,6 @@ use ponos_ring_model::membership::layout::{Sizes, Tiers};
 use ponos_ring_model::message::{Beat, FIRST_PROTOCOL};
 
 use super::Process;
-use super::machine_problems::ClockStep;
 use crate::wire::Contact;
 
 /// How often a peer warns of a trouble that lasts.
@@ -39,7 +38,6 @@ pub(super) struct Warnings {
     clocks: (Instant, u64),
     /// When it looks for problems next, those that it found last, and those that it has logged.
     problems: (Instant, Vec<String>, Vec<String>),
-    pub(super) clock_step: ClockStep,
 }
 
 impl Warnings {
@@ -50,7 +48,6 @@ impl Warnings {
             obstacle: (now, None),
             clocks: (now, 0),
             problems: (now, Vec::new(), Vec::new()),
-            clock_step: ClockStep::default(),
         }
     }
 }

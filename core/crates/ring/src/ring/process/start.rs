@@ -24,6 +24,7 @@ use super::super::command::Handlers;
 use super::super::events::Events;
 use super::super::lag::Lag;
 use super::disk::Disk;
+use super::machine_problems::ClockStep;
 use super::problems::Warnings;
 use super::{Clock, Handle, Process, Runner, incarnation};
 use crate::discovery::{Authority, Discovery, Finder, check_files};
@@ -92,6 +93,7 @@ impl Process {
             disk,
             lag: Lag::default(),
             warnings: Warnings::new(),
+            clock_step: ClockStep::default(),
         };
         tasks.spawn(peer.clone().flush(process.flush.clone()));
         if let Some(flushed) = process.flushed() {

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, VecDeque};
 
 use ponos_model::hash::stable;
 
-use super::Entry;
 use crate::data::stamp::Stamp;
+use crate::disk::Entry;
 use crate::peer::Output;
 
 /// The entries of a peer. Those of one step are a batch, and batches are numbered from 1.
