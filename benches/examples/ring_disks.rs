@@ -16,10 +16,10 @@ use tonic::codegen::http::uri::PathAndQuery;
 
 type Outcome<T = ()> = Result<T, Box<dyn Error>>;
 
-const CALLERS: usize = 64;
+const CALLER_COUNT: usize = 64;
 const VALUE: &[u8] = &[b'v'; 100];
-const ROUNDS: usize = 3;
-const ROUND: Duration = Duration::from_secs(3);
+const ROUND_COUNT: usize = 3;
+const ROUND_DURATION: Duration = Duration::from_secs(3);
 const PEERS: [&str; 3] = ["127.0.0.1:7431", "127.0.0.1:7432", "127.0.0.1:7433"];
 
 /// They are killed at the drop.
@@ -53,7 +53,7 @@ async fn main() -> Outcome {
         [folder, etcd] => {
             let folder = Path::new(folder);
             std::fs::create_dir(folder)?;
-            for round in 0..ROUNDS {
+            for round in 0..ROUND_COUNT {
                 let ring = ring_rate(Some(&folder.join(format!("ring-{round}")))).await?;
                 let etcd = etcd_rate(etcd, &folder.join(format!("etcd-{round}"))).await?;
                 println!("writes a second: ring {ring:.0}, etcd {etcd:.0}; ratio {:.2}", ring / etcd);
@@ -69,7 +69,7 @@ async fn main() -> Outcome {
 /// The writes a second, once all members take writes.
 async fn rate(write: impl AsyncFn(String) -> Outcome) -> Outcome<f64> {
     let began = Instant::now();
-    while let Err(error) = try_join_all((0..CALLERS).map(|_| write("first".to_owned()))).await {
+    while let Err(error) = try_join_all((0..CALLER_COUNT).map(|_| write("first".to_owned()))).await {
         if began.elapsed() > Duration::from_secs(30) {
             return Err(error);
         }
@@ -78,13 +78,13 @@ async fn rate(write: impl AsyncFn(String) -> Outcome) -> Outcome<f64> {
     let began = Instant::now();
     let caller = async |caller: usize| {
         let mut count = 0_u32;
-        while began.elapsed() < ROUND {
+        while began.elapsed() < ROUND_DURATION {
             write(format!("key-{caller}-{}", count % 1_000)).await?;
             count += 1;
         }
         Outcome::Ok(count)
     };
-    let writes: u32 = try_join_all((0..CALLERS).map(caller)).await?.into_iter().sum();
+    let writes: u32 = try_join_all((0..CALLER_COUNT).map(caller)).await?.into_iter().sum();
     Ok(f64::from(writes) / began.elapsed().as_secs_f64())
 }
 

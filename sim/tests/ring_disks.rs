@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ponos_sim::ring::case::{Case, case};
-use ponos_sim::ring::fault::{DiskFault, Fault, HOUR};
+use ponos_sim::ring::fault::{DiskFault, Fault, HOUR_MS};
 use ponos_sim::ring::history::Call;
 use ponos_sim::ring::run::{Report, Story, run};
 
@@ -48,7 +48,7 @@ fn no_promise_breaks_through_power_cuts_and_bad_disks() {
 #[test]
 fn durations_hold_when_all_wall_clocks_are_set_by_hours() {
     for hours in [-5, 5] {
-        let faults = [0, 1, 2].map(|seat| (THEN, Fault::Clock(seat, hours * HOUR.cast_signed())));
+        let faults = [0, 1, 2].map(|seat| (THEN, Fault::Clock(seat, hours * HOUR_MS.cast_signed())));
         assert!(succeeded_after(&play(&case(3, 0, 3, &faults)), THEN) > 1_000);
     }
 }
@@ -57,7 +57,7 @@ fn durations_hold_when_all_wall_clocks_are_set_by_hours() {
 fn one_wrong_clock_does_not_set_the_time_after_a_power_cut() {
     for hours in [-5, 5] {
         let cut = Fault::PowerCut(vec![0, 1, 2, 3, 4], 8_000);
-        let faults = [(THEN, cut), (THEN, Fault::Clock(1, hours * HOUR.cast_signed()))];
+        let faults = [(THEN, cut), (THEN, Fault::Clock(1, hours * HOUR_MS.cast_signed()))];
         assert!(succeeded_after(&play(&on_disks(5, &faults)), THEN) > 1_000);
     }
 }

@@ -32,7 +32,7 @@ const PEERS: [&str; 4] = ["127.0.0.1:7411", "127.0.0.1:7412", "127.0.0.1:7413", 
 const RATE: u64 = 1_200;
 const BURST: u64 = 20;
 
-const POLL: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn Error>> {
@@ -88,7 +88,7 @@ async fn join(number: usize, disk: Option<PathBuf>) -> ponos::Result<Peer> {
     ponos_apps::install(&ring)?;
     delays::define(&ring)?;
     while !ring.status().await?.ready {
-        sleep(POLL).await;
+        sleep(POLL_INTERVAL).await;
     }
     println!("peer {number} joins");
     let limit = Limit::new(RATE, Duration::from_secs(1)).with_burst(BURST);
@@ -161,7 +161,7 @@ async fn load(peers: &watch::Sender<Vec<Peer>>, flights: &[Flight]) -> ponos::Re
                 Ok(()) => break,
                 // Its peer is killed, or too many others are.
                 Err(error) if matches!(error.kind(), ErrorKind::Closed | ErrorKind::Quorum) => {
-                    sleep(POLL).await;
+                    sleep(POLL_INTERVAL).await;
                 }
                 Err(error) => return Err(error),
             }

@@ -5,7 +5,7 @@ use ponos::model::ring::message::Loss;
 use ponos::model::ring::peer::Rules;
 use ponos_test_support::Chance;
 
-use super::fault::{DiskFault, Fault, HOUR};
+use super::fault::{DiskFault, Fault, HOUR_MS};
 
 /// How long the ring may take to be well again after the last fault, in milliseconds.
 pub const QUIET: u64 = 60_000;
@@ -166,7 +166,7 @@ impl Case {
                     case.faults.push((at - 10_000, Fault::Disk(seat, DiskFault::Backup)));
                 }
                 // The hours in which all are down do not count for the length.
-                Fault::PowerCut(_, time @ HOUR..) => {
+                Fault::PowerCut(_, time @ HOUR_MS..) => {
                     case.faults
                         .iter_mut()
                         .filter(|(later, _)| *later > at)

@@ -2,8 +2,8 @@
 
 use ponos_test_support::Chance;
 
-/// An hour, in milliseconds.
-pub const HOUR: u64 = 3_600_000;
+/// The unit of clock steps and of long power cuts.
+pub const HOUR_MS: u64 = 3_600_000;
 
 /// Something that goes wrong at a time. The last number is how long it lasts, in milliseconds.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -105,7 +105,7 @@ impl Fault {
 
     /// A step of a wall clock by up to five hours, in either direction, or back to the right time.
     pub fn clock_step(chance: &mut Chance, seat: usize) -> Self {
-        let ahead = chance.between(0, 10 * HOUR).cast_signed() - (5 * HOUR).cast_signed();
+        let ahead = chance.between(0, 10 * HOUR_MS).cast_signed() - (5 * HOUR_MS).cast_signed();
         Self::ClockStep(seat, if chance.percent(20) { 0 } else { ahead })
     }
 
@@ -117,7 +117,7 @@ impl Fault {
         match chance.below(if may_be_lost { 20 } else { 12 }) {
             0..=3 => Self::PowerCut((0..seats).filter(|_| chance.percent(60)).collect(), time),
             4..=6 => Self::PowerCut((0..seats).collect(), time),
-            7 => Self::PowerCut((0..seats).collect(), chance.between(1, 72) * HOUR),
+            7 => Self::PowerCut((0..seats).collect(), chance.between(1, 72) * HOUR_MS),
             8..=10 => disk(DiskFault::Slow(*chance.pick(&[50, 400, 3_000]), time)),
             11 => disk(DiskFault::Full),
             12 | 13 => disk(DiskFault::Unmounted(time)),

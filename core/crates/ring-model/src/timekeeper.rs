@@ -28,9 +28,9 @@ const MIN_STANDSTILL_MS: i64 = 1_000;
 /// The clocks of a machine, in milliseconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Moment {
-    /// By a clock that only goes forward, evenly. No other peer knows it.
+    /// The monotonic clock. No other peer knows it.
     pub here: u64,
-    /// Since 1970, by the machine's clock, which somebody may set.
+    /// The wall clock, since 1970. It may step in either direction.
     pub wall: u64,
 }
 

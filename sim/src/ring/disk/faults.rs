@@ -1,4 +1,4 @@
-//! How a process starts from its disk, and what goes wrong with disks.
+//! Restarts from a disk, and disk faults.
 
 use ponos_ring_model::PeerId;
 use ponos_ring_model::message::Message;

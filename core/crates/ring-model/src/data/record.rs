@@ -74,7 +74,7 @@ impl Record {
         }
     }
 
-    /// The same record with its deadlines so many milliseconds later. It must not have a change that may follow it.
+    /// The same record with its deadlines moved by `ms` milliseconds. It must not have a pending proposal.
     #[must_use]
     pub fn postponed(self, ms: i64) -> Self {
         let later = |deadline: Option<u64>| deadline.map(|deadline| deadline.saturating_add_signed(ms));

@@ -207,14 +207,16 @@ impl Peer {
         }
     }
 
-    /// The members whose wall clocks differ from those of the others, this peer among them. Each has the milliseconds that it is ahead.
+    /// The members whose wall clocks differ from those of the others, this peer among them.
     #[must_use]
-    pub fn wrong_wall_clocks(&self) -> Vec<(PeerId, i64)> {
+    pub fn wrong_wall_clocks(&self) -> Vec<PeerId> {
         let members = self.members();
         let Some(median) = self.lead_over_wall_clocks() else { return Vec::new() };
         let leads = self.timekeeper.leads(&members).chain([(self.me.id, self.timekeeper.own_lead())]);
-        let differences = leads.map(|(peer, lead)| (peer, median.saturating_sub(lead)));
-        differences.filter(|(_, ahead)| ahead.unsigned_abs() > MAX_WALL_DIFFERENCE_MS).collect()
+        leads
+            .filter(|(_, lead)| lead.abs_diff(median) > MAX_WALL_DIFFERENCE_MS)
+            .map(|(peer, _)| peer)
+            .collect()
     }
 
     /// By how many milliseconds the ring's time is ahead of the median wall clock of the members, if it keeps its own time.

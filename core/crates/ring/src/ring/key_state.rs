@@ -22,7 +22,7 @@ impl KeyState {
         str::from_utf8(&self.key).unwrap_or_default()
     }
 
-    /// The ring's time since 1970. Use it in place of the machine's clock: it does not jump when somebody sets that, and does not go back by
+    /// The ring's time since 1970. Use it in place of the wall clock: it does not follow a step of that, and does not go back by
     /// more than a millisecond when the key moves to another peer.
     #[must_use]
     pub const fn now(&self) -> Duration {

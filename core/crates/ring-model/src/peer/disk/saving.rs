@@ -37,12 +37,6 @@ impl Peer {
         self.disk.is_some()
     }
 
-    /// How many bytes wait for its disk.
-    #[must_use]
-    pub fn unsaved_bytes(&self) -> usize {
-        self.disk.as_ref().map_or(0, |disk| disk.journal.unsaved_bytes())
-    }
-
     /// Whether the record of a key may be shown at once.
     pub(in crate::peer) fn is_saved(&self, key: &Key) -> bool {
         self.disk.as_ref().is_none_or(|disk| disk.journal.batch_of(key) == 0)
@@ -52,7 +46,7 @@ impl Peer {
     pub(super) fn is_too_much(&self, body: &Body) -> bool {
         use Body::{Change, Copies, PinnedWrite, Records, TryWrite, Write};
         matches!(body, Write(..) | PinnedWrite(..) | TryWrite(..) | Change(..) | Copies(_) | Records(_))
-            && self.unsaved_bytes() > MAX_UNSAVED_BYTES
+            && self.disk.as_ref().is_some_and(|disk| disk.journal.unsaved_bytes() > MAX_UNSAVED_BYTES)
     }
 
     /// Saves the record of a key, or that it has none.

@@ -10,7 +10,7 @@ use ponos_model::hash::stable;
 use prost::Message as _;
 
 const MAGIC: &[u8; 12] = b"ponos ring\r\n";
-const FORMAT: u32 = 1;
+const FORMAT_VERSION: u32 = 1;
 
 #[derive(Clone, PartialEq, prost::Message)]
 pub(super) struct Chunk {
@@ -53,7 +53,7 @@ pub(super) struct Writer<'a> {
 
 impl<'a> Writer<'a> {
     pub(super) fn new(file: &'a mut (dyn Write + Send)) -> Result<Self> {
-        file.write_all(&[&MAGIC[..], &FORMAT.to_be_bytes()].concat()).map_err(unwritable)?;
+        file.write_all(&[&MAGIC[..], &FORMAT_VERSION.to_be_bytes()].concat()).map_err(unwritable)?;
         Ok(Self { file, chunks: 0 })
     }
 
@@ -88,9 +88,9 @@ impl<'a> Reader<'a> {
             ));
         }
         match u32::from_be_bytes(reader.array()?) {
-            FORMAT => Ok(reader),
+            FORMAT_VERSION => Ok(reader),
             format => Err(Error::invalid(format!(
-                "the export has format {format}, and this release reads {FORMAT}: upgrade Ponos"
+                "the export has format {format}, and this release reads {FORMAT_VERSION}: upgrade Ponos"
             ))),
         }
     }

@@ -40,7 +40,9 @@ impl Disk {
         let mut disk =
             Self { queue: Arc::default(), flushed, last_batch: 0, file_id: 0, waiting_since: None };
         let (sender, loaded) = oneshot::channel();
-        let (folder, ring, queue) = (folder.to_owned(), ring.to_owned(), disk.queue.clone());
+        let folder = folder.to_owned();
+        let ring = ring.to_owned();
+        let queue = disk.queue.clone();
         let work = move || {
             if let Err(error) = writer::run(&folder, &ring, sender, &queue, &report) {
                 report.send_replace(Err(Arc::new(error))).ok();

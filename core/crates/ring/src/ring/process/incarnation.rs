@@ -1,4 +1,4 @@
-//! How an incarnation of a peer begins and ends in a process.
+//! The start and the end of a peer's incarnations.
 
 use ponos_base::time;
 use ponos_base::url::PeerUrl;

@@ -42,7 +42,7 @@ impl Process {
 
     pub(super) fn clock_problems(&self) -> Vec<String> {
         let name = |id| if id == self.peer.id() { "this process".to_owned() } else { self.name_of(id) };
-        let wrong = named(self.peer.wrong_wall_clocks().into_iter().map(|(id, _)| name(id)));
+        let wrong = named(self.peer.wrong_wall_clocks().into_iter().map(name));
         let wrong = wrong.map(|peers| {
             format!("the wall clock of {peers} differs by more than two seconds from the median of the members: check the clocks of all machines; no time to live depends on them")
         });

@@ -91,7 +91,8 @@ impl Process {
         let Some(Definition { prefix, function, .. }) = self.steps.get(&command) else {
             return Some(Input::Stepped(key, Err(Failure::Undefined)));
         };
-        let (now, most) = (self.clock.time().max(Duration::from_millis(now)), self.url.ring.max_value);
+        let now = self.clock.time().max(Duration::from_millis(now));
+        let most = self.url.ring.max_value;
         let wall_ms = self.clock.on_wall(time::whole_ms(now));
         let mut state = KeyState { key: key.slice(key.len().min(*prefix)..), now, wall_ms, state };
         let (name, calls) = match function {
