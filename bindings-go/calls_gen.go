@@ -1590,6 +1590,25 @@ func (p *Pool[T]) Drain(ctx context.Context, worker string) error {
 	return tell(ctx, p.handle, "pool.drain", worker)
 }
 
+// LimitBudget sets a budget, such as the tokens of a provider, which handlers Spend over all workers. All units of a
+// period may be spent at once.
+//
+// Errors: [ErrInvalid], [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Consistency: when this returns, no spend exceeds it. What was spent still counts, and the same budget again changes
+// nothing.
+// Cost: one round trip; a few more if it changes.
+func (p *Pool[T]) LimitBudget(ctx context.Context, name string, options BudgetOptions) error {
+	return tell(ctx, p.handle, "pool.limit_budget", name, options.record())
+}
+
+// Budgets returns the budgets that are set, sorted by name.
+//
+// Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
+// Cost: two round trips.
+func (p *Pool[T]) Budgets(ctx context.Context) ([]BudgetInfo, error) {
+	return do(ctx, p.handle, "pool.budgets", all(readBudgetInfo))
+}
+
 // EnqueueAndNotify sends a message to the mailbox Name of the task with this TaskID, and adds that task in the same
 // step if it does not exist. One that is done or cancelled is replaced.
 //
@@ -1821,6 +1840,42 @@ func (t *Task[T]) Checkpoints(ctx context.Context) ([]CheckpointInfo, error) {
 	return do(ctx, t.handle, "task.checkpoints", all(readCheckpointInfo))
 }
 
+// Output returns the chunks that its handler has written so far, without those that were discarded. They are kept as
+// long as the task.
+// Cost: two round trips; more for long output of a task that has not ended.
+func (t *Task[T]) Output(ctx context.Context) ([]OutputItem, error) {
+	return do(ctx, t.handle, "task.output", all(readOutputItem))
+}
+
+// NextOutput waits for output behind the cursor of an earlier item, or from the start if that is empty text. It returns
+// no item once the task is done and all is read.
+//
+// Errors: [ErrInvalid] for a text that is no cursor; after the last output, [ErrConflict] if the task was given up or
+// cancelled.
+// Consistency: a reader that obeys each discard ends with the output of the tries that count, from any cursor.
+// Cost: two round trips.
+func (t *Task[T]) NextOutput(ctx context.Context, after string) ([]OutputItem, error) {
+	return do(ctx, t.handle, "task.next_output", all(readOutputItem), after)
+}
+
+// Published returns the value that its handler has published last under this name; nothing if there is none when the
+// timeout is over, or the task has ended. It needs no worker.
+// Cost: two round trips, and as many whenever the task changes while this waits.
+func (t *Task[T]) Published(ctx context.Context, name string, options PublishedOptions) (T, bool, error) {
+	reply, err := do(ctx, t.handle, "task.published", readReply, name, options.record())
+	if err != nil || reply == nil {
+		return *new(T), false, err
+	}
+	value, err := t.of("task.published").Decode(reply)
+	return value, true, err
+}
+
+// PublishedNames returns the names under which its handler has published values, sorted.
+// Cost: two round trips.
+func (t *Task[T]) PublishedNames(ctx context.Context) ([]string, error) {
+	return do(ctx, t.handle, "task.published_names", all((*answer).text))
+}
+
 // Notify sends a message to the mailbox of this name. Its handler gets all messages of a mailbox in order, each once:
 // see NextMessage.
 //
@@ -1895,6 +1950,26 @@ func (t *Task[T]) WatchProgress(ctx context.Context) iter.Seq2[string, error] {
 		}
 		if err != nil {
 			yield("", err)
+		}
+	}
+}
+
+// WatchOutput yields the output of the task behind a cursor, or from the start, until the task has ended. At an item
+// with IsDiscard, drop the chunks from its Index on.
+//
+// Errors: as NextOutput.
+func (t *Task[T]) WatchOutput(ctx context.Context, after string) iter.Seq2[OutputItem, error] {
+	return func(yield func(OutputItem, error) bool) {
+		items, err := t.NextOutput(ctx, after)
+		for ; len(items) > 0; items, err = t.NextOutput(ctx, items[len(items)-1].Cursor) {
+			for _, item := range items {
+				if !yield(item, nil) {
+					return
+				}
+			}
+		}
+		if err != nil {
+			yield(OutputItem{}, err)
 		}
 	}
 }
@@ -3341,6 +3416,68 @@ func (j *Job[T]) Again(payload T) error {
 		return err
 	}
 	return tell(context.Background(), j.handle, "job.again", encoded)
+}
+
+// Output adds a chunk of text to the output of the task, which WatchOutput of the task reads in any program. If its
+// step or its attempt does not succeed, readers are told to discard it. A replay does not write it again.
+//
+// Errors: [ErrLimited] above 4 MiB, where each chunk counts 8 bytes and the name of its step too; [ErrInvalid] for a
+// resident.
+// Consistency: it is stored before the next checkpoint, and before the task ends.
+// Cost: it does not wait. The chunks of 100 ms share one write.
+func (j *Job[T]) Output(ctx context.Context, text string) error {
+	return tell(ctx, j.handle, "job.output", originOf(ctx), text)
+}
+
+// Publish stores a value under a name, in the place of the last one. Published of the task reads it in any program, for
+// as long as the task is kept. A replay does not set it back.
+//
+// Errors: [ErrLimited] if all values and their names have over 64 KiB.
+// Cost: one round trip, which sends all values of the task.
+func (j *Job[T]) Publish(ctx context.Context, name string, value T) error {
+	encoded, err := j.of("job.publish").Encode(value)
+	if err != nil {
+		return err
+	}
+	return tell(ctx, j.handle, "job.publish", name, encoded)
+}
+
+// Spend takes an estimate from a budget of the pool, and returns a receipt for Settle. Call it just before the request
+// that it pays for; in a durable function, inside the step.
+//
+// If the budget is used up, the handler is stopped as in a suspension. The task goes back to its place in the queue,
+// and uses no retry. If the next run would repeat an earlier spend or another step, the call waits instead.
+//
+// Errors: [ErrNotFound] for an unknown budget; [ErrInvalid] for an estimate above its rate.
+// Consistency: each call counts once, and a replay does not count. An estimate that is never settled stays spent.
+// Cost: one round trip, which concurrent calls share.
+func (j *Job[T]) Spend(ctx context.Context, budget string, estimate int) (string, error) {
+	return do(ctx, j.handle, "job.spend", (*answer).text, originOf(ctx), budget, estimate)
+}
+
+// Settle replaces the estimate of a Spend with its true cost. What that frees goes to the tasks that wait.
+//
+// Errors: [ErrInvalid] for a text that is no receipt.
+// Consistency: only the first call for a receipt counts, and only in the run that has got it. If the engine cannot be
+// reached, the estimate stays, with a warning.
+// Cost: one round trip, which concurrent calls share.
+func (j *Job[T]) Settle(ctx context.Context, receipt string, cost int) error {
+	return tell(ctx, j.handle, "job.settle", receipt, cost)
+}
+
+// HoldKind keeps all tasks of its kind queued for this time, as the header "Retry-After" asks. The call does not
+// return: the handler is stopped as in a suspension, once its other steps have ended. The task goes back to its place
+// in the queue, and uses no retry. Resume of the pool ends a hold early.
+//
+// Errors: [ErrInvalid] for a resident, or for over 366 days.
+// Cost: one round trip.
+func (j *Job[T]) HoldKind(ctx context.Context, time time.Duration) error {
+	return tell(ctx, j.handle, "job.hold_kind", originOf(ctx), time)
+}
+
+// HoldTenant keeps all tasks of its tenant queued for this time, as HoldKind does.
+func (j *Job[T]) HoldTenant(ctx context.Context, time time.Duration) error {
+	return tell(ctx, j.handle, "job.hold_tenant", originOf(ctx), time)
 }
 
 // NextMessage waits for the next message in the mailbox of this name, and returns it; nothing if the timeout is over

@@ -75,14 +75,14 @@ func (o onceCall[R]) result(ctx context.Context) (R, error) {
 		return *new(R), err
 	}
 	for isStored := false; !isStored; {
-		hasToRun, err := o.begin(ctx)
+		tryName, err := o.begin(ctx)
 		if err != nil {
 			return *new(R), err
 		}
-		if !hasToRun {
+		if tryName == "" {
 			break
 		}
-		if isStored, err = o.try(ctx); err != nil {
+		if isStored, err = o.try(context.WithValue(ctx, tryKey{}, tryName)); err != nil {
 			return *new(R), err
 		}
 	}
@@ -107,8 +107,20 @@ func (o onceCall[R]) addCause(err error) {
 	}
 }
 
-// begin fails with the error that an earlier run has gone past.
-func (o onceCall[R]) begin(ctx context.Context) (hasToRun bool, _ error) {
+// tryKey finds what the core calls the try of a step, in the context of its function.
+type tryKey struct{}
+
+// originOf tells the core from which step a call comes. A function may use the context of its handler, so none says nothing.
+func originOf(ctx context.Context) string {
+	if ctx == nil { // the call says so
+		return ""
+	}
+	tryName, _ := ctx.Value(tryKey{}).(string)
+	return tryName
+}
+
+// begin returns the name of the try, if the function has to run. It fails with the error that an earlier run has gone past.
+func (o onceCall[R]) begin(ctx context.Context) (tryName string, _ error) {
 	// The pause before a retry is a wait.
 	if o.Retries != nil && o.job.handle.hasOwnDeadline(ctx) {
 		o.job.handle.countTimedWaits(1)
@@ -118,16 +130,19 @@ func (o onceCall[R]) begin(ctx context.Context) (hasToRun bool, _ error) {
 	start, err := do(ctx, o.job.handle, "job.once", all((*answer).text), o.name, pointee(o.Retries), limit.record())
 	if err != nil {
 		o.addCause(err)
-		return false, err
+		return "", err
 	}
-	if action := start[0]; action != "raise" {
-		return action == "run", nil
+	switch start[0] {
+	case "run":
+		return start[1], nil
+	case "return":
+		return "", nil
 	}
 	detail, conflict := start[1], start[2]
 	if restored := restoreError(detail); restored != nil {
-		return false, restored
+		return "", restored
 	}
-	return false, &Error{Kind: ErrConflict, Operation: "job.once", Object: o.job.Kind(), Message: conflict}
+	return "", &Error{Kind: ErrConflict, Operation: "job.once", Object: o.job.Kind(), Message: conflict}
 }
 
 // observed calls the function in a span, if the handler has one.

@@ -34,6 +34,25 @@ func (o ApplyOptions) record() *record {
 	return given
 }
 
+// BudgetOptions: how many units handlers may spend. Without a rate, the budget is removed.
+type BudgetOptions struct {
+
+	// Rate: the units in any Period, for all tenants together. Default: no limit.
+	Rate uint64
+	// TenantRate: the units in any Period, for each tenant. Default: no limit.
+	TenantRate uint64
+	// Period: the period of both rates. A rate needs one.
+	Period time.Duration
+}
+
+func (o BudgetOptions) record() *record {
+	given := new(record)
+	given.add("rate", unless(o.Rate, 0))
+	given.add("tenant_rate", unless(o.TenantRate, 0))
+	given.add("period", unless(o.Period, 0))
+	return given
+}
+
 // BulkOptions: which tasks to change.
 type BulkOptions struct {
 
@@ -438,6 +457,19 @@ func (o PauseOptions) record() *record {
 	given := new(record)
 	given.add("kind", unless(o.Kind, ""))
 	given.add("tenant", unless(o.Tenant, ""))
+	return given
+}
+
+// PublishedOptions: options of reading a published value.
+type PublishedOptions struct {
+
+	// Timeout: how long the call waits at most, if there is no such value yet. Default: it does not wait.
+	Timeout time.Duration
+}
+
+func (o PublishedOptions) record() *record {
+	given := new(record)
+	given.add("timeout", unless(o.Timeout, 0))
 	return given
 }
 

@@ -31,7 +31,7 @@ func readHeader(a *answer) HeaderField {
 type kindDefaults []any
 
 // Defaults gives the tasks of a kind [Retries], [RetryAfter], [RetryAfterMax], [TimeLimit], [KeepResult], [KeepCheckpoints],
-// [CancelOnStop], [Compensates], [OnDead], [ExactReplay] and [Workflow]. They apply whichever program adds a task, unless it gives its own.
+// [CancelOnStop], [Compensates], [OnDead], [ExactReplay], [Workflow], [Together] and [Gather]. They apply whichever program adds a task, unless it gives its own.
 // Work refuses other options.
 func Defaults(kind string, options ...TaskOption) WorkOption {
 	return option{"defaults", kindDefaults{kind, named(options)}}

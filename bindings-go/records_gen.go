@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "d63c9693e5ebb937"
+var schema = "2f5399828391b316"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -390,6 +390,10 @@ const (
 	CauseWorkerStuck WaitCause = "worker_stuck"
 	// CauseDiverged: its workflow has left the path that earlier runs have recorded.
 	CauseDiverged WaitCause = "diverged"
+	// CauseBudget: a budget that its kind spends is used up.
+	CauseBudget WaitCause = "budget"
+	// CauseHold: a handler has put its kind or its tenant on hold for a time.
+	CauseHold WaitCause = "hold"
 )
 
 // Behind says: what happens if a stream is full and a group has not acknowledged the oldest events.
@@ -625,6 +629,33 @@ func readBlockedTasks(a *answer) (r BlockedTasks) {
 	r.Oldest = a.duration()
 	r.OldestTask = a.text()
 	r.Why = readWhy(a)
+	return r
+}
+
+// BudgetInfo is a budget that is set.
+type BudgetInfo struct {
+	// Name: its name.
+	Name string
+	// Rate: the units in a period, for all tenants together.
+	Rate *int
+	// TenantRate: the units in a period, for each tenant.
+	TenantRate *int
+	// Period: the period.
+	Period time.Duration
+	// Used: the units of the last period that count for Rate, with the estimates that are not settled. It is 0 without that
+	// rate.
+	Used uint64
+}
+
+func readBudgetInfo(a *answer) (r BudgetInfo) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Name = a.text()
+	r.Rate = optionalInt(a)
+	r.TenantRate = optionalInt(a)
+	r.Period = a.duration()
+	r.Used = a.u64()
 	return r
 }
 
@@ -1362,6 +1393,32 @@ func readObjectInfo(a *answer) (r ObjectInfo) {
 	r.Scope = a.text()
 	r.Name = a.text()
 	r.Kind = ObjectKind(a.text())
+	return r
+}
+
+// OutputItem is a chunk of a task's output, or the order to discard chunks.
+type OutputItem struct {
+	// Text: the text of the chunk; empty for a discard.
+	Text string
+	// IsDiscard: whether the chunks from Index on do not count any more. A reader drops them, and keeps those before.
+	IsDiscard bool
+	// Index: the place of the chunk in the output, from 0.
+	Index int
+	// Step: the name of the step that has written the chunk, if it was inside one.
+	Step string
+	// Cursor: where to go on reading behind this item, in any process.
+	Cursor string
+}
+
+func readOutputItem(a *answer) (r OutputItem) {
+	if a.list() < 0 {
+		return r
+	}
+	r.Text = a.text()
+	r.IsDiscard = a.flag()
+	r.Index = int(a.u64())
+	r.Step = a.text()
+	r.Cursor = a.text()
 	return r
 }
 
@@ -2238,7 +2295,7 @@ type Why struct {
 	// Remedy: what would end the wait; empty if there is nothing to do.
 	Remedy string
 	// Subject: what it waits for: the id of a task, an event or a worker, the name of a checkpoint, or a limit such as
-	// "kind:send", "tenant:acme" or "pool".
+	// "kind:send", "tenant:acme", "budget:gpt" or "pool".
 	Subject string
 	// Count: how many are ahead of it, or how many the limit counts now.
 	Count *int

@@ -350,6 +350,12 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "pool.trigger", writes: true, local: false, begin: pool_trigger }
         }
         "pool.drain" => &Operation { name: "pool.drain", writes: true, local: false, begin: pool_drain },
+        "pool.limit_budget" => {
+            &Operation { name: "pool.limit_budget", writes: true, local: false, begin: pool_limit_budget }
+        }
+        "pool.budgets" => {
+            &Operation { name: "pool.budgets", writes: false, local: false, begin: pool_budgets }
+        }
         "pool.enqueue_and_notify" => &Operation {
             name: "pool.enqueue_and_notify",
             writes: true,
@@ -399,6 +405,19 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
         "task.checkpoints" => {
             &Operation { name: "task.checkpoints", writes: false, local: false, begin: task_checkpoints }
         }
+        "task.output" => &Operation { name: "task.output", writes: false, local: false, begin: task_output },
+        "task.next_output" => {
+            &Operation { name: "task.next_output", writes: false, local: false, begin: task_next_output }
+        }
+        "task.published" => {
+            &Operation { name: "task.published", writes: false, local: false, begin: task_published }
+        }
+        "task.published_names" => &Operation {
+            name: "task.published_names",
+            writes: false,
+            local: false,
+            begin: task_published_names,
+        },
         "task.notify" => &Operation { name: "task.notify", writes: true, local: false, begin: task_notify },
         "task.notify_once" => {
             &Operation { name: "task.notify_once", writes: true, local: false, begin: task_notify_once }
@@ -825,6 +844,22 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "job.check_timeout", writes: false, local: true, begin: job_check_timeout }
         }
         "job.adopt" => &Operation { name: "job.adopt", writes: false, local: true, begin: job_adopt },
+        "job.output" => &Operation { name: "job.output", writes: true, local: false, begin: job_output },
+        "job.publish" => &Operation { name: "job.publish", writes: true, local: false, begin: job_publish },
+        "job.spend" => &Operation { name: "job.spend", writes: true, local: false, begin: job_spend },
+        "job.settle" => &Operation { name: "job.settle", writes: true, local: false, begin: job_settle },
+        "job.hold_kind" => {
+            &Operation { name: "job.hold_kind", writes: true, local: false, begin: job_hold_kind }
+        }
+        "job.hold_tenant" => {
+            &Operation { name: "job.hold_tenant", writes: true, local: false, begin: job_hold_tenant }
+        }
+        "job.gathered" => {
+            &Operation { name: "job.gathered", writes: false, local: true, begin: job_gathered }
+        }
+        "job.end_gathered" => {
+            &Operation { name: "job.end_gathered", writes: false, local: true, begin: job_end_gathered }
+        }
         "job.next_message" => {
             &Operation { name: "job.next_message", writes: true, local: false, begin: job_next_message }
         }
@@ -1804,6 +1839,18 @@ fn pool_drain(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(waits(on.drain(worker)))
 }
 
+fn pool_limit_budget(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    let name = args.take("the name")?;
+    let options = args.options()?;
+    Ok(waits(on.limit_budget(name, options)))
+}
+
+fn pool_budgets(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Pool = target(on)?;
+    Ok(waits(on.budgets()))
+}
+
 fn pool_enqueue_and_notify(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Pool = target(on)?;
     let kind = args.take("the kind")?;
@@ -1922,6 +1969,29 @@ fn task_signal_statement(on: &Object, args: &mut Args) -> Result<Begun> {
 fn task_checkpoints(on: &Object, _: &mut Args) -> Result<Begun> {
     let on: api::Task = target(on)?;
     Ok(waits(on.checkpoints()))
+}
+
+fn task_output(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    Ok(waits(on.output()))
+}
+
+fn task_next_output(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    let after = args.take("the after")?;
+    Ok(waits(on.next_output(after)))
+}
+
+fn task_published(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    let name = args.take("the name")?;
+    let options = args.options()?;
+    Ok(waits(on.published(name, options)))
+}
+
+fn task_published_names(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Task = target(on)?;
+    Ok(waits(on.published_names()))
 }
 
 fn task_notify(on: &Object, args: &mut Args) -> Result<Begun> {
@@ -3061,6 +3131,60 @@ fn job_adopt(on: &Object, args: &mut Args) -> Result<Begun> {
     Ok(Begun::Ready(on.adopt(id)?.into()))
 }
 
+fn job_output(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let origin = args.take("the origin")?;
+    let text = args.take("the text")?;
+    Ok(waits(on.output(origin, text)))
+}
+
+fn job_publish(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    let value = args.take("the value")?;
+    Ok(waits(on.publish(name, value)))
+}
+
+fn job_spend(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let origin = args.take("the origin")?;
+    let budget = args.take("the budget")?;
+    let estimate = args.take("the estimate")?;
+    Ok(waits(on.spend(origin, budget, estimate)))
+}
+
+fn job_settle(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let receipt = args.take("the receipt")?;
+    let cost = args.take("the cost")?;
+    Ok(waits(on.settle(receipt, cost)))
+}
+
+fn job_hold_kind(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let origin = args.take("the origin")?;
+    let time = args.take("time")?;
+    Ok(waits(on.hold_kind(origin, time)))
+}
+
+fn job_hold_tenant(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let origin = args.take("the origin")?;
+    let time = args.take("time")?;
+    Ok(waits(on.hold_tenant(origin, time)))
+}
+
+fn job_gathered(on: &Object, _: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    Ok(Begun::Ready(on.gathered()?.into()))
+}
+
+fn job_end_gathered(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let ends = args.take("ends")?;
+    Ok(Begun::Ready(on.end_gathered(ends)?.into()))
+}
+
 fn job_next_message(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
@@ -3220,6 +3344,19 @@ impl Options for api::BatchOptions {
 
     fn read(args: &mut Args) -> Result<Self> {
         Ok(Self { expect_last: args.option("expect_last")?, if_exists: args.option("if_exists")? })
+    }
+}
+
+impl Options for api::BudgetOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] =
+        &[("rate", None), ("tenant_rate", None), ("period", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self {
+            rate: args.option("rate")?,
+            tenant_rate: args.option("tenant_rate")?,
+            period: args.option("period")?,
+        })
     }
 }
 
@@ -3610,6 +3747,8 @@ impl Options for api::KindOptions {
         ("on_dead", None),
         ("exact_replay", None),
         ("workflow", None),
+        ("together", None),
+        ("gather", None),
     ];
 
     fn read(args: &mut Args) -> Result<Self> {
@@ -3625,6 +3764,8 @@ impl Options for api::KindOptions {
             on_dead: args.option("on_dead")?,
             exact_replay: args.option("exact_replay")?,
             workflow: args.option("workflow")?,
+            together: args.option("together")?,
+            gather: args.option("time left")?,
         })
     }
 }
@@ -3832,6 +3973,14 @@ impl Options for api::PublishOptions {
             expect_last: args.option("expect_last")?,
             if_exists: args.option("if_exists")?,
         })
+    }
+}
+
+impl Options for api::PublishedOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("timeout", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { timeout: args.option("timeout")? })
     }
 }
 
@@ -4531,6 +4680,18 @@ impl From<ponos::pool::BlockedTasks> for Plain {
     }
 }
 
+impl From<api::BudgetInfo> for Plain {
+    fn from(of: api::BudgetInfo) -> Self {
+        Self::List(vec![
+            of.name.into(),
+            of.rate.into(),
+            of.tenant_rate.into(),
+            of.period.into(),
+            of.used.into(),
+        ])
+    }
+}
+
 impl From<ponos::pool::BulkResult> for Plain {
     fn from(of: ponos::pool::BulkResult) -> Self {
         Self::List(vec![
@@ -4821,6 +4982,18 @@ impl From<ponos::ring::MemberInfo> for Plain {
 impl From<ponos::ObjectInfo> for Plain {
     fn from(of: ponos::ObjectInfo) -> Self {
         Self::List(vec![of.scope.into(), of.name.into(), of.kind.into()])
+    }
+}
+
+impl From<ponos::pool::OutputItem> for Plain {
+    fn from(of: ponos::pool::OutputItem) -> Self {
+        Self::List(vec![
+            of.text.into(),
+            of.is_discard.into(),
+            of.index.into(),
+            of.step.into(),
+            of.cursor.into(),
+        ])
     }
 }
 
@@ -5415,6 +5588,8 @@ impl Word for ponos::WaitCause {
         ("hung", Self::Hung),
         ("worker_stuck", Self::WorkerStuck),
         ("diverged", Self::Diverged),
+        ("budget", Self::Budget),
+        ("hold", Self::Hold),
     ];
 }
 

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "d63c9693e5ebb937";
+pub(crate) const SCHEMA: &str = "2f5399828391b316";
 
 /// The options whose names in Go are more than a change of case.
 pub(crate) const GO_NAMES: &[(&str, &str)] = &[
@@ -30,6 +30,7 @@ pub(crate) const TIMES: &[&str] = &[
     "delay",
     "every",
     "expires",
+    "gather",
     "grace",
     "keep_dead_for",
     "keep_done_for",
@@ -170,12 +171,14 @@ pub(crate) const NAMES: &[&str] = &[
     "store_limits",
     "task_id",
     "tenant",
+    "tenant_rate",
     "tenants",
     "then_key",
     "then_needs_success",
     "then_park",
     "then_priority",
     "then_version",
+    "together",
     "topics",
     "unique",
     "unique_until_start",

@@ -9,11 +9,11 @@ use ponos::stream::{Item, Merged, Published, Ticket};
 use ponos::{Bytes, Delivery, Entry, Error, Event, EventId, Key, Shape};
 
 use crate::api::{
-    Announcement, Attempt, Backlog, Channel, ChannelEvent, ChannelPeer, CheckpointInfo, Client, Command,
-    ErrorGroup, Finding, GroupSample, Job, LimitInfo, Limiter, Log, Map, MergedReader, Multistore, Owners,
-    PendingEvent, Pool, PoolSample, PubSub, Reader, Reads, Ring, RingEvent, ScheduleInfo, ScheduleRun,
-    Serving, SetResult, Sink, Store, StoreEntry, StoredEvent, Stream, Subscription, Task, TaskCount,
-    TaskInfo, TopicEvent, WaitingTasks, Watcher, Worker, WorkerInfo,
+    Announcement, Attempt, Backlog, BudgetInfo, Channel, ChannelEvent, ChannelPeer, CheckpointInfo, Client,
+    Command, ErrorGroup, Finding, GroupSample, Job, LimitInfo, Limiter, Log, Map, MergedReader, Multistore,
+    OutputItem, Owners, PendingEvent, Pool, PoolSample, PubSub, Reader, Reads, Ring, RingEvent, ScheduleInfo,
+    ScheduleRun, Serving, SetResult, Sink, Store, StoreEntry, StoredEvent, Stream, Subscription, Task,
+    TaskCount, TaskInfo, TopicEvent, WaitingTasks, Watcher, Worker, WorkerInfo,
 };
 use crate::args::{Headers, Sum, Timestamp};
 use crate::errors::told;
@@ -291,14 +291,17 @@ lists!(
     Announcement,
     Attempt,
     Backlog,
+    BudgetInfo,
     ChannelEvent,
     ChannelPeer,
     CheckpointInfo,
     ErrorGroup,
     Finding,
     GroupSample,
+    Job,
     LimitInfo,
     Option<Bytes>,
+    OutputItem,
     Owners,
     PendingEvent,
     PoolSample,

@@ -41,6 +41,7 @@ export type { CommandHandler, Handler, HandlerContext, Invocation, TaskHandler }
 export type { StreamEvent, StreamItem } from "./item.js";
 export type { KindCodecs } from "./kind_codecs.js";
 export { type LogLevel, type LogRecord, setLogger } from "./log.js";
+export { type ManyHandler, many } from "./many.js";
 export type { PonosMap, Status } from "./map.js";
 export type { Middleware } from "./middleware.js";
 export type { OnceOptions } from "./once.js";

@@ -8,6 +8,7 @@ import type { Values } from "./codec.js";
 import { PonosError } from "./error.js";
 import { described } from "./failure.js";
 import type { Handle } from "./handle.js";
+import { inTry } from "./origin.js";
 import type { Content } from "./packed.js";
 import { call, read } from "./queue.js";
 import { restoreError, storeError } from "./stored_error.js";
@@ -19,7 +20,7 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 const TIMED_OUT = Symbol("timed out");
 
 /** What the core answers when a call begins. */
-type Start = ["run"] | ["return"] | ["raise", json: string, conflict: string];
+type Start = ["run", tryName: string] | ["return"] | ["raise", json: string, conflict: string];
 
 /** Options of {@link Job.once}. */
 export interface OnceOptions<R> extends CheckpointOptions<R> {
@@ -77,10 +78,12 @@ export async function runOnce<R>(
   const attempt = async (): Promise<StepEnd> =>
     outcomeOf(values, await (isGiven(timeoutMs) ? within(Number(timeoutMs), run) : run()));
   try {
-    while (hasToRun(job, await call<Start>(job, "job.once", [name, retries, [timeoutMs]]))) {
+    while (true) {
+      const tryName = tryOf(job, await call<Start>(job, "job.once", [name, retries, [timeoutMs]]));
+      if (tryName === undefined) break;
       let end: StepEnd;
       try {
-        end = await (around ? around(name, attempt) : attempt());
+        end = await inTry(tryName, () => (around ? around(name, attempt) : attempt()));
       } catch (error) {
         const [outcome, failure] = retryIf ? await judged(error, retryIf) : ["failed", error];
         const next = await call(job, "job.end_once", [
@@ -125,9 +128,9 @@ function addCause(job: Handle, name: string, error: unknown): void {
     Object.defineProperty(error, "cause", { value, writable: true, configurable: true });
 }
 
-/** Throws the error that an earlier run has gone past. */
-function hasToRun(job: Handle, start: Start): boolean {
-  if (start[0] !== "raise") return start[0] === "run";
+/** The name of the try, if the function has to run. Throws the error that an earlier run has gone past. */
+function tryOf(job: Handle, start: Start): string | undefined {
+  if (start[0] !== "raise") return start[1];
   const [, json, conflict] = start;
   throw restoreError(
     json,

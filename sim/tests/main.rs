@@ -9,6 +9,7 @@ mod handlers;
 mod idle;
 mod late_writes;
 mod lifetimes;
+mod metered;
 mod pool_parts;
 mod reports;
 mod right_server;

@@ -21,6 +21,7 @@
 //! - An enum whose variants have fields is a record with several forms, which `kind` tells apart. Python and
 //!   Node have a type for each form (`TopicEvent::Gap` is `TopicGap`), and Go has one struct with all fields.
 //! - An enum whose variants have no fields is a choice of **words**, the same in every language.
+//! - An argument of the type `Origin` is in no signature: the binding passes the step from which the call comes.
 //! - `Start` is where to begin: a word, or a word with what it needs.
 //! - An object that is returned many at once has `# Fields`, one method each; languages read a field only
 //!   when it is used. Methods under `# What follows from them` are not fields.
@@ -85,8 +86,8 @@
 //! | operation, object, options, record | `by_hand = "python node go"` | these bindings have a form of their own for it |
 
 pub use ponos::pool::{
-    Backlog, BlockedTasks, CatchUp, CheckpointInfo, ErrorGroup, LogLine, Moves, Overlap, PoolSample,
-    ResumePlan, ScheduleRun, TaskLog, WaitingTasks,
+    Backlog, BlockedTasks, CatchUp, CheckpointInfo, ErrorGroup, LogLine, Moves, OutputItem, Overlap,
+    PoolSample, ResumePlan, ScheduleRun, TaskLog, WaitingTasks,
 };
 pub use ponos::ring::RingStatus;
 pub use ponos::stream::{
@@ -171,6 +172,7 @@ mod tools;
 mod txn;
 mod worker;
 mod worker_durable;
+mod worker_metered;
 mod workflow;
 
 pub use client::{Client, DestroyOptions, Log, OpenOptions, open, pause, schema, version};
@@ -213,3 +215,4 @@ pub use tools::{DashboardOptions, command};
 pub use txn::Txn;
 pub use worker::{Job, Worker};
 pub use worker_durable::{ChildOptions, ResumeOptions, SignalOptions};
+pub use worker_metered::{BudgetInfo, BudgetOptions, PublishedOptions};

@@ -159,6 +159,12 @@ pub struct KindOptions {
     /// Declares a workflow. A run that leaves the path of earlier runs stops before any effect, in the state "diverged". Each step is retried
     /// by `retries` and `retry_after`, and an error that leaves the handler ends the task. It `compensates`, and its replay is exact.
     pub workflow: bool,
+    /// The most tasks that one call of its handler gets, up to 10,000. That has to be a handler for many. The call counts once for the
+    /// `concurrency` of its worker. Limits and fair shares count the tasks. Default: each task has its own call.
+    pub together: Option<usize>,
+    /// How long a worker waits for more tasks of such a call. Tasks that are ready by then still join it. Default: 50 ms.
+    #[cfg_attr(apigen, zero_matters)]
+    pub gather: Option<Duration>,
 }
 
 /// Options of a resident.
@@ -935,6 +941,8 @@ impl KindOptions {
         options.compensates = self.compensates;
         options.exact_replay = self.exact_replay;
         options.workflow = self.workflow;
+        options.together = self.together;
+        options.gather = self.gather;
         options.on_dead.clone_from(&self.on_dead);
         options.keep_result = self.keep_result;
         options.keep_checkpoints = self.keep_checkpoints;

@@ -149,7 +149,7 @@ impl Job {
     }
 
     /// Begins a call of `once`, and returns what the caller does: "run" the function, and then `end_once` or `abandon_once`; "return" the
-    /// stored result; or "raise" the error of an earlier run. Behind that word come the error's JSON, and the message of the conflict that
+    /// stored result; or "raise" the error of an earlier run. Behind "run" comes the origin for the calls of the function. Behind "raise" come the error's JSON, and the message of the conflict that
     /// stands for it if the language cannot read that.
     #[doc(hidden)]
     pub async fn once(
@@ -165,7 +165,7 @@ impl Job {
         // Programs write the largest number of their language for "without end".
         let retries = retries.map(|retries| u32::try_from(retries).unwrap_or(u32::MAX));
         Ok(match self.0.job()?.begin_once(&name, retries).await? {
-            FunctionStart::Run => vec!["run".to_owned()],
+            FunctionStart::Run(current) => vec!["run".to_owned(), current.to_string()],
             FunctionStart::Return => vec!["return".to_owned()],
             FunctionStart::Raise(detail) => {
                 let (line, json) = error_detail::decode(&detail);

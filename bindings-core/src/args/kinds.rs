@@ -1,6 +1,6 @@
 //! Arguments that are more than a value: where to begin, what to choose, what is answered.
 
-use ponos::border::quoted;
+use ponos::border::{Origin, quoted};
 use ponos::stream::{self, Bookmark, REPLY_TO, Ticket};
 use ponos::{Bytes, Error, EventId, Filter, From, Position, Result};
 
@@ -243,6 +243,14 @@ impl Argument for Ticket {
     fn read(_: &str, given: Plain) -> Result<Self> {
         let ticket = if let Plain::Bytes(bytes) = &given { as_ticket(bytes) } else { None };
         ticket.ok_or_else(|| mistyped("what is answered", Self::WANTED, &given))
+    }
+}
+
+impl Argument for Origin {
+    const WANTED: &'static str = "the origin of a call";
+
+    fn read(name: &str, given: Plain) -> Result<Self> {
+        String::read(name, given).map(|text| Self::parse(&text))
     }
 }
 

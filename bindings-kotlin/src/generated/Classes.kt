@@ -4246,6 +4246,48 @@ public class Pool<T : Any> internal constructor(
     }
 
     /**
+     * Sets a budget, such as the tokens of a provider, which handlers `spend` over all workers. All units
+     * of a period may be spent at once.
+     *
+     * Errors: [PonosException.Invalid], [PonosException.Closed], [PonosException.Timeout],
+     * [PonosException.Unavailable].
+     *
+     * Consistency: when this returns, no spend exceeds it. What was spent still counts, and the same
+     * budget again changes nothing.
+     *
+     * Cost: one round trip; a few more if it changes.
+     *
+     * @param rate The units in any `period`, for all tenants together. Default: no limit.
+     * @param tenantRate The units in any `period`, for each tenant. Default: no limit.
+     * @param period The period of both rates. A rate needs one.
+     */
+    public suspend fun limitBudget(
+        name: String,
+        rate: Long? = null,
+        tenantRate: Long? = null,
+        period: Duration? = null,
+    ) {
+        val options = listOf<Any?>(
+            rate,
+            tenantRate,
+            period,
+        )
+        handle.call("pool.limit_budget", name, options)
+    }
+
+    /**
+     * Returns the budgets that are set, sorted by name.
+     *
+     * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
+     *
+     * Cost: two round trips.
+     */
+    public suspend fun budgets(): List<BudgetInfo> {
+        val answer = handle.call("pool.budgets")
+        return answer.asListOf { it.asBudgetInfo() }
+    }
+
+    /**
      * Sends a message to the mailbox `name` of the task with this `taskId`, and adds that task in the same
      * step if it does not exist. One that is done or cancelled is replaced.
      *
@@ -4837,6 +4879,66 @@ public class Task<T : Any> internal constructor(
     public suspend fun checkpoints(): List<CheckpointInfo> {
         val answer = handle.call("task.checkpoints")
         return answer.asListOf { it.asCheckpointInfo() }
+    }
+
+    /**
+     * Returns the chunks that its handler has written so far, without those that were discarded. They are
+     * kept as long as the task.
+     *
+     * Cost: two round trips; more for long output of a task that has not ended.
+     */
+    public suspend fun output(): List<OutputItem> {
+        val answer = handle.call("task.output")
+        return answer.asListOf { it.asOutputItem() }
+    }
+
+    /**
+     * Waits for output behind the cursor of an earlier item, or from the start if that is empty text. It
+     * returns no item once the task is done and all is read.
+     *
+     * Errors: [PonosException.Invalid] for a text that is no cursor; after the last output,
+     * [PonosException.Conflict] if the task was given up or cancelled.
+     *
+     * Consistency: a reader that obeys each discard ends with the output of the tries that count, from any
+     * cursor.
+     *
+     * Cost: two round trips.
+     */
+    public suspend fun nextOutput(
+        after: String,
+    ): List<OutputItem> {
+        val answer = handle.call("task.next_output", after)
+        return answer.asListOf { it.asOutputItem() }
+    }
+
+    /**
+     * Returns the value that its handler has published last under this name; nothing if there is none when
+     * the `timeout` is over, or the task has ended. It needs no worker.
+     *
+     * Cost: two round trips, and as many whenever the task changes while this waits.
+     *
+     * @param timeout How long the call waits at most, if there is no such value yet. Default: it does not
+     * wait.
+     */
+    public suspend fun published(
+        name: String,
+        timeout: Duration? = null,
+    ): T? {
+        val options = listOf<Any?>(
+            timeout,
+        )
+        val answer = handle.call("task.published", name, options)
+        return answer?.asValue(codec)
+    }
+
+    /**
+     * Returns the names under which its handler has published values, sorted.
+     *
+     * Cost: two round trips.
+     */
+    public suspend fun publishedNames(): List<String> {
+        val answer = handle.call("task.published_names")
+        return answer.asListOf { it.asText() }
     }
 
     /**
@@ -7174,6 +7276,9 @@ public class MergedReader<T : Any> internal constructor(
  * Errors: [PonosException.Suspended] if the task goes on in a later run, and [PonosException.Fenced]
  * if another worker has it: pass these on; [PonosException.Invalid] for a name that is used twice in a
  * run.
+ *
+ * Errors: [PonosException.Suspended] if the task goes on in a later run, and [PonosException.Fenced]
+ * if another worker has it: pass these on.
  */
 public class PonosJob<T : Any> internal constructor(
     internal val handle: Handle,
@@ -8308,9 +8413,9 @@ public class PonosJob<T : Any> internal constructor(
 
     /**
      * Begins a call of `once`, and returns what the caller does: "run" the function, and then `endOnce` or
-     * `abandonOnce`; "return" the stored result; or "raise" the error of an earlier run. Behind that word
-     * come the error's JSON, and the message of the conflict that stands for it if the language cannot
-     * read that.
+     * `abandonOnce`; "return" the stored result; or "raise" the error of an earlier run. Behind "run"
+     * comes the origin for the calls of the function. Behind "raise" come the error's JSON, and the
+     * message of the conflict that stands for it if the language cannot read that.
      *
      * @param timeout How long it waits at most, counted from the first run that gets here. Default: no
      * limit.
@@ -8418,6 +8523,118 @@ public class PonosJob<T : Any> internal constructor(
         id: String,
     ) {
         handle.now("job.adopt", id)
+    }
+
+    /**
+     * Adds a chunk of text to the output of the task, which `watchOutput` of the task reads in any
+     * program. If its step or its attempt does not succeed, readers are told to discard it. A replay does
+     * not write it again.
+     *
+     * Errors: [PonosException.Limited] above 4 MiB, where each chunk counts 8 bytes and the name of its
+     * step too; [PonosException.Invalid] for a resident.
+     *
+     * Consistency: it is stored before the next checkpoint, and before the task ends.
+     *
+     * Cost: it does not wait. The chunks of 100 ms share one write.
+     */
+    public suspend fun output(
+        text: String,
+    ) {
+        handle.call("job.output", currentOrigin(), text)
+    }
+
+    /**
+     * Stores a value under a name, in the place of the last one. `published` of the task reads it in any
+     * program, for as long as the task is kept. A replay does not set it back.
+     *
+     * Errors: [PonosException.Limited] if all values and their names have over 64 KiB.
+     *
+     * Cost: one round trip, which sends all values of the task.
+     */
+    public suspend fun publish(
+        name: String,
+        value: T,
+    ) {
+        handle.call("job.publish", name, codec.write(value))
+    }
+
+    /**
+     * Takes an estimate from a budget of the pool, and returns a receipt for `settle`. Call it just before
+     * the request that it pays for; in a durable function, inside the step.
+     *
+     * If the budget is used up, the handler is stopped as in a suspension. The task goes back to its place
+     * in the queue, and uses no retry. If the next run would repeat an earlier spend or another step, the
+     * call waits instead.
+     *
+     * Errors: [PonosException.NotFound] for an unknown budget; [PonosException.Invalid] for an estimate
+     * above its rate.
+     *
+     * Consistency: each call counts once, and a replay does not count. An estimate that is never settled
+     * stays spent.
+     *
+     * Cost: one round trip, which concurrent calls share.
+     */
+    public suspend fun spend(
+        budget: String,
+        estimate: Int,
+    ): String {
+        val answer = handle.call("job.spend", currentOrigin(), budget, estimate)
+        return answer.asText()
+    }
+
+    /**
+     * Replaces the estimate of a `spend` with its true cost. What that frees goes to the tasks that wait.
+     *
+     * Errors: [PonosException.Invalid] for a text that is no receipt.
+     *
+     * Consistency: only the first call for a receipt counts, and only in the run that has got it. If the
+     * engine cannot be reached, the estimate stays, with a warning.
+     *
+     * Cost: one round trip, which concurrent calls share.
+     */
+    public suspend fun settle(
+        receipt: String,
+        cost: Int,
+    ) {
+        handle.call("job.settle", receipt, cost)
+    }
+
+    /**
+     * Keeps all tasks of its kind queued for this time, as the header "Retry-After" asks. The call does
+     * not return: the handler is stopped as in a suspension, once its other steps have ended. The task
+     * goes back to its place in the queue, and uses no retry. `resume` of the pool ends a hold early.
+     *
+     * Errors: [PonosException.Invalid] for a resident, or for over 366 days.
+     *
+     * Cost: one round trip.
+     */
+    public suspend fun holdKind(
+        time: Duration,
+    ) {
+        handle.call("job.hold_kind", currentOrigin(), time)
+    }
+
+    /** Keeps all tasks of its tenant queued for this time, as `holdKind` does. */
+    public suspend fun holdTenant(
+        time: Duration,
+    ) {
+        handle.call("job.hold_tenant", currentOrigin(), time)
+    }
+
+    /** Returns the tasks of this call, for a handler that takes many. */
+    internal fun gathered(): List<PonosJob<T>> {
+        val answer = handle.now("job.gathered")
+        return answer.asListOf { PonosJob(it.asHandle(), codec) }
+    }
+
+    /**
+     * Says how each of those tasks has ended. The handler then returns, or fails with the error of this
+     * call.
+     */
+    internal fun endGathered(
+        ends: List<CallEnd>,
+    ) {
+        handle.now("job.end_gathered", ends.map { it.lower() })
     }
 
     /**
@@ -8959,6 +9176,17 @@ public class KindOptions(
      * handler ends the task. It `compensates`, and its replay is exact.
      */
     public val workflow: Boolean = false,
+    /**
+     * The most tasks that one call of its handler gets, up to 10,000. That has to be a handler for many.
+     * The call counts once for the `concurrency` of its worker. Limits and fair shares count the tasks.
+     * Default: each task has its own call.
+     */
+    public val together: Int? = null,
+    /**
+     * How long a worker waits for more tasks of such a call. Tasks that are ready by then still join it.
+     * Default: 50 ms.
+     */
+    public val gather: Duration? = null,
 ) {
     internal fun lower(): Map<String, Any?> = mapOf(
         "retries" to retries,
@@ -8972,5 +9200,7 @@ public class KindOptions(
         "on_dead" to onDead,
         "exact_replay" to exactReplay,
         "workflow" to workflow,
+        "together" to together,
+        "gather" to gather,
     )
 }

@@ -248,6 +248,35 @@ internal fun Any?.asBlockedTasks(): BlockedTasks {
     )
 }
 
+/** A budget that is set. */
+@ConsistentCopyVisibility
+public data class BudgetInfo internal constructor(
+    /** Its name. */
+    val name: String,
+    /** The units in a period, for all tenants together. */
+    val rate: Int?,
+    /** The units in a period, for each tenant. */
+    val tenantRate: Int?,
+    /** The period. */
+    val period: Duration,
+    /**
+     * The units of the last period that count for `rate`, with the estimates that are not settled. It is 0
+     * without that rate.
+     */
+    val used: Long,
+)
+
+internal fun Any?.asBudgetInfo(): BudgetInfo {
+    val raw = asFields()
+    return BudgetInfo(
+        name = raw[0].asText(),
+        rate = raw[1]?.asCount(),
+        tenantRate = raw[2]?.asCount(),
+        period = raw[3].asDuration(),
+        used = raw[4].asUnsigned(),
+    )
+}
+
 /** The result of a bulk change. */
 @ConsistentCopyVisibility
 public data class BulkResult internal constructor(
@@ -1041,6 +1070,35 @@ internal fun Any?.asObjectInfo(): ObjectInfo {
         scope = raw[0].asText(),
         name = raw[1].asText(),
         kind = raw[2].asEnum<ObjectKind>(),
+    )
+}
+
+/** A chunk of a task's output, or the order to discard chunks. */
+@ConsistentCopyVisibility
+public data class OutputItem internal constructor(
+    /** The text of the chunk; empty for a discard. */
+    val text: String,
+    /**
+     * Whether the chunks from `index` on do not count any more. A reader drops them, and keeps those
+     * before.
+     */
+    val isDiscard: Boolean,
+    /** The place of the chunk in the output, from 0. */
+    val index: Int,
+    /** The name of the step that has written the chunk, if it was inside one. */
+    val step: String?,
+    /** Where to go on reading behind this item, in any process. */
+    val cursor: String,
+)
+
+internal fun Any?.asOutputItem(): OutputItem {
+    val raw = asFields()
+    return OutputItem(
+        text = raw[0].asText(),
+        isDiscard = raw[1].asBoolean(),
+        index = raw[2].asCount(),
+        step = raw[3]?.asText(),
+        cursor = raw[4].asText(),
     )
 }
 
@@ -1952,7 +2010,7 @@ public data class Why internal constructor(
     val remedy: String,
     /**
      * What it waits for: the id of a task, an event or a worker, the name of a checkpoint, or a limit such
-     * as "kind:send", "tenant:acme" or "pool".
+     * as "kind:send", "tenant:acme", "budget:gpt" or "pool".
      */
     val subject: String?,
     /** How many are ahead of it, or how many the limit counts now. */
@@ -2601,6 +2659,10 @@ public enum class WaitCause {
     WORKER_STUCK,
     /** Its workflow has left the path that earlier runs have recorded. */
     DIVERGED,
+    /** A budget that its kind spends is used up. */
+    BUDGET,
+    /** A handler has put its kind or its tenant on hold for a time. */
+    HOLD,
 }
 
 /** What happens if a stream is full and a group has not acknowledged the oldest events. */

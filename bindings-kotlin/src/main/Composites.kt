@@ -31,6 +31,18 @@ public fun Task<*>.watchProgress(): Flow<String> = flow {
     }
 }
 
+/**
+ * The output of the task behind a cursor, or from the start, until the task has ended. At an item with
+ * [OutputItem.isDiscard], drop the chunks from its [OutputItem.index] on. Errors: as [Task.nextOutput].
+ */
+public fun Task<*>.watchOutput(after: String? = null): Flow<OutputItem> = flow {
+    var items = nextOutput(after.orEmpty())
+    while (items.isNotEmpty()) {
+        items.forEach { emit(it) }
+        items = nextOutput(items.last().cursor)
+    }
+}
+
 /** The messages of a resident, until it ends: see [PonosJob.receive]. Collect it without a buffer. */
 public fun <T : Any> PonosJob<T>.messages(): Flow<T> = flow { while (receive()) emit(message) }
 

@@ -39,7 +39,7 @@ public class Handlers<J, T : Any> internal constructor(internal val codec: Codec
     }
 
     /** Gives the task up if the codec fails: a retry would repeat work that has succeeded. */
-    private fun <R : Any> encode(job: Handle, codec: Codec<R>, result: R): ByteArray? = try {
+    internal fun <R : Any> encode(job: Handle, codec: Codec<R>, result: R): ByteArray? = try {
         codec.writeResult(result)
     } catch (error: PonosException) {
         if (job.now("job.refuse_result", describe(error)) == true) {

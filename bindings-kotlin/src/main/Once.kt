@@ -132,8 +132,8 @@ private class OnceCall<R : Any>(
         if (policy.retryAfter != null || policy.retryAfterMax != null) {
             job.setBackoff(name, retries?.toLong(), policy.retryAfter, policy.retryAfterMax)
         }
-        while (hasToRun()) {
-            val outcome = attempt()
+        while (true) {
+            val outcome = attempt(nextTry() ?: break)
             val next = outcome?.fold({ store(it) }, { fail(it) }) ?: end("timed_out", ByteArray(0))
             when (next) {
                 "return" -> break
@@ -143,11 +143,11 @@ private class OnceCall<R : Any>(
         job.recall(name)
     }
 
-    /** Throws the error that an earlier run has gone past. */
-    private suspend fun hasToRun(): Boolean {
+    /** Null if the function does not have to run. Throws the error that an earlier run has gone past. */
+    private suspend fun nextTry(): CurrentTry? {
         // Only the pause before a retry can suspend the task.
         val start = if (retries == null && !hasFailed) begin() else handle.branches.waiting { begin() }
-        if (start.first() != "raise") return start.first() == "run"
+        if (start.first() != "raise") return start.getOrNull(1)?.let(::CurrentTry)
         val (_, detail, conflict) = start
         throw restoreError(detail, run.javaClass.classLoader) ?: PonosException.Conflict(conflict)
     }
@@ -160,18 +160,18 @@ private class OnceCall<R : Any>(
         throw PonosException.Conflict(conflict.message, conflict.maybeApplied, cause)
     }
 
-    private suspend fun observed(): R? {
-        val observer = currentCoroutineContext()[StepObserver] ?: return run()
-        return observer.observe(name, run)
+    private suspend fun observed(current: CurrentTry): R? = current.around {
+        val observer = currentCoroutineContext()[StepObserver]
+        if (observer == null) run() else observer.observe(name, run)
     }
 
     /** Null if it has timed out. Work that was finished in spite of a cancellation counts. */
-    private suspend fun attempt(): Result<R?>? {
-        val timeout = timeout ?: return runCatching { observed() }
+    private suspend fun attempt(current: CurrentTry): Result<R?>? {
+        val timeout = timeout ?: return runCatching { observed(current) }
         var outcome: Result<R?>? = null
         val limited = runCatching {
             withTimeoutOrNull(timeout) {
-                outcome = runCatching { observed() }
+                outcome = runCatching { observed(current) }
                 // A block that has never suspended would count as in time.
                 ensureActive()
             }

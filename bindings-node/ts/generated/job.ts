@@ -10,6 +10,7 @@ import { checked } from "../checks.js";
 import { addThrough } from "../enqueuing.js";
 import { Held, NATIVE, PARTS, VALUES } from "../held.js";
 import { type OnceOptions, runOnce } from "../once.js";
+import { currentOrigin } from "../origin.js";
 import type { Content } from "../packed.js";
 import { type CallOptions, call, read } from "../queue.js";
 import type { Step } from "../step.js";
@@ -28,6 +29,9 @@ import type { CancelLevel } from "./words.js";
  *
  * *Errors*: `suspended` if the task goes on in a later run, and `fenced` if another worker has it: pass
  * these on; `invalid` for a name that is used twice in a run.
+ *
+ * *Errors*: `suspended` if the task goes on in a later run, and `fenced` if another worker has it: pass
+ * these on.
  */
 export class Job<T> extends Held<T> {
   /** Returns the id of its task. */
@@ -475,6 +479,89 @@ export class Job<T> extends Held<T> {
    */
   again(payload: T): void {
     read(this[NATIVE], "job.again", [this[VALUES].encode(payload)]);
+  }
+
+  /**
+   * Adds a chunk of text to the output of the task, which `watchOutput` of the task reads in any program. If
+   * its step or its attempt does not succeed, readers are told to discard it. A replay does not write it
+   * again.
+   *
+   * *Errors*: `limited` above 4 MiB, where each chunk counts 8 bytes and the name of its step too; `invalid`
+   * for a resident.
+   * *Consistency*: it is stored before the next checkpoint, and before the task ends.
+   * *Cost*: it does not wait. The chunks of 100 ms share one write.
+   */
+  output(text: string, options?: CallOptions): Promise<void> {
+    return unlessSuspended<void>(this[NATIVE], async () => {
+      await call(this[NATIVE], "job.output", [currentOrigin(), text], options);
+    });
+  }
+
+  /**
+   * Stores a value under a name, in the place of the last one. `published` of the task reads it in any
+   * program, for as long as the task is kept. A replay does not set it back.
+   *
+   * *Errors*: `limited` if all values and their names have over 64 KiB.
+   * *Cost*: one round trip, which sends all values of the task.
+   */
+  publish(name: string, value: T, options?: CallOptions): Promise<void> {
+    return unlessSuspended<void>(this[NATIVE], async () => {
+      await call(this[NATIVE], "job.publish", [name, this[VALUES].encode(value)], options);
+    });
+  }
+
+  /**
+   * Takes an estimate from a budget of the pool, and returns a receipt for `settle`. Call it just before the
+   * request that it pays for; in a durable function, inside the step.
+   *
+   * If the budget is used up, the handler is stopped as in a suspension. The task goes back to its place in
+   * the queue, and uses no retry. If the next run would repeat an earlier spend or another step, the call
+   * waits instead.
+   *
+   * *Errors*: `not_found` for an unknown budget; `invalid` for an estimate above its rate.
+   * *Consistency*: each call counts once, and a replay does not count. An estimate that is never settled stays
+   * spent.
+   * *Cost*: one round trip, which concurrent calls share.
+   */
+  spend(budget: string, estimate: number, options?: CallOptions): Promise<string> {
+    return unlessSuspended<string>(this[NATIVE], async () => {
+      return await call(this[NATIVE], "job.spend", [currentOrigin(), budget, estimate], options);
+    });
+  }
+
+  /**
+   * Replaces the estimate of a `spend` with its true cost. What that frees goes to the tasks that wait.
+   *
+   * *Errors*: `invalid` for a text that is no receipt.
+   * *Consistency*: only the first call for a receipt counts, and only in the run that has got it. If the
+   * engine cannot be reached, the estimate stays, with a warning.
+   * *Cost*: one round trip, which concurrent calls share.
+   */
+  settle(receipt: string, cost: number, options?: CallOptions): Promise<void> {
+    return unlessSuspended<void>(this[NATIVE], async () => {
+      await call(this[NATIVE], "job.settle", [receipt, cost], options);
+    });
+  }
+
+  /**
+   * Keeps all tasks of its kind queued for this time, as the header "Retry-After" asks. The call does not
+   * return: the handler is stopped as in a suspension, once its other steps have ended. The task goes back to
+   * its place in the queue, and uses no retry. `resume` of the pool ends a hold early.
+   *
+   * *Errors*: `invalid` for a resident, or for over 366 days.
+   * *Cost*: one round trip.
+   */
+  holdKind(timeMs: number, options?: CallOptions): Promise<void> {
+    return unlessSuspended<void>(this[NATIVE], async () => {
+      await call(this[NATIVE], "job.hold_kind", [currentOrigin(), timeMs], options);
+    });
+  }
+
+  /** Keeps all tasks of its tenant queued for this time, as `holdKind` does. */
+  holdTenant(timeMs: number, options?: CallOptions): Promise<void> {
+    return unlessSuspended<void>(this[NATIVE], async () => {
+      await call(this[NATIVE], "job.hold_tenant", [currentOrigin(), timeMs], options);
+    });
   }
 
   /**

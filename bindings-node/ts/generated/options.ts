@@ -35,6 +35,16 @@ export interface BatchOptions extends CallOptions {
   ifExists?: boolean | undefined;
 }
 
+/** How many units handlers may spend. Without a rate, the budget is removed. */
+export interface BudgetOptions extends CallOptions {
+  /** The units in any `periodMs`, for all tenants together. Default: no limit. */
+  rate?: bigint | number | undefined;
+  /** The units in any `periodMs`, for each tenant. Default: no limit. */
+  tenantRate?: bigint | number | undefined;
+  /** The period of both rates. A rate needs one. */
+  periodMs?: number | undefined;
+}
+
 /** Which tasks to change. */
 export interface BulkOptions extends FilterOptions {
   /** The tasks are only counted. */
@@ -365,6 +375,17 @@ export interface KindOptions {
    * ends the task. It `compensates`, and its replay is exact.
    */
   workflow?: boolean | undefined;
+  /**
+   * The most tasks that one call of its handler gets, up to 10,000. That has to be a handler for many. The
+   * call counts once for the `concurrency` of its worker. Limits and fair shares count the tasks. Default:
+   * each task has its own call.
+   */
+  together?: number | undefined;
+  /**
+   * How many milliseconds a worker waits for more tasks of such a call. Tasks that are ready by then still
+   * join it. Default: 50 ms.
+   */
+  gatherMs?: number | undefined;
 }
 
 /** Limits for the tasks of a tenant, a kind or a key, over all workers. */
@@ -590,6 +611,12 @@ export interface PublishOptions extends CallOptions {
   expectLast?: bigint | number;
   /** Only if the stream exists. */
   ifExists?: boolean | undefined;
+}
+
+/** Options of reading a published value. */
+export interface PublishedOptions extends CallOptions {
+  /** How many milliseconds the call waits at most, if there is no such value yet. Default: it does not wait. */
+  timeoutMs?: number | undefined;
 }
 
 /** Options for setting a key of a store. */

@@ -701,6 +701,31 @@ export class Pool<T> extends Named<T> {
   }
 
   /**
+   * Sets a budget, such as the tokens of a provider, which handlers `spend` over all workers. All units of a
+   * period may be spent at once.
+   *
+   * *Errors*: `invalid`, `closed`, `timeout`, `unavailable`.
+   * *Consistency*: when this returns, no spend exceeds it. What was spent still counts, and the same budget
+   * again changes nothing.
+   * *Cost*: one round trip; a few more if it changes.
+   */
+  async limitBudget(name: string, options?: Options.BudgetOptions): Promise<void> {
+    await call(this[NATIVE], "pool.limit_budget", [name], options);
+  }
+
+  /**
+   * Returns the budgets that are set, sorted by name.
+   *
+   * *Errors*: `closed`, `timeout`, `unavailable`.
+   * *Cost*: two round trips.
+   */
+  async budgets(options?: CallOptions): Promise<records.BudgetInfo[]> {
+    return (await call<records.BudgetInfoFields[]>(this[NATIVE], "pool.budgets", [], options)).map(
+      records.budgetInfo,
+    );
+  }
+
+  /**
    * Sends a message to the mailbox `name` of the task with this `taskId`, and adds that task in the same step
    * if it does not exist. One that is done or cancelled is replaced.
    *

@@ -267,6 +267,36 @@ export const blockedTasks = ([
     why: why(whyFields),
   });
 
+/** A budget that is set. */
+export interface BudgetInfo {
+  /** Its name. */
+  readonly name: string;
+  /** The units in a period, for all tenants together. */
+  readonly rate: number | undefined;
+  /** The units in a period, for each tenant. */
+  readonly tenantRate: number | undefined;
+  /** The period. */
+  readonly periodMs: number;
+  /**
+   * The units of the last period that count for `rate`, with the estimates that are not settled. It is 0
+   * without that rate.
+   */
+  readonly used: number;
+}
+
+/** @internal As it crosses the border. */
+export type BudgetInfoFields = [
+  name: string,
+  rate: number | undefined,
+  tenantRate: number | undefined,
+  periodMs: bigint,
+  used: bigint,
+];
+
+/** @internal */
+export const budgetInfo = ([name, rate, tenantRate, periodMs, used]: BudgetInfoFields): BudgetInfo =>
+  data({ name, rate, tenantRate, periodMs: Number(periodMs) / 1e3, used: Number(used) });
+
 /** The result of a bulk change. */
 export interface BulkResult {
   /** How many tasks have matched in this call. */
@@ -1236,6 +1266,33 @@ export type ObjectInfoFields = [scope: string, name: string, kind: ObjectKind];
 
 /** @internal */
 export const objectInfo = ([scope, name, kind]: ObjectInfoFields): ObjectInfo => data({ scope, name, kind });
+
+/** A chunk of a task's output, or the order to discard chunks. */
+export interface OutputItem {
+  /** The text of the chunk; empty for a discard. */
+  readonly text: string;
+  /** Whether the chunks from `index` on do not count any more. A reader drops them, and keeps those before. */
+  readonly isDiscard: boolean;
+  /** The place of the chunk in the output, from 0. */
+  readonly index: number;
+  /** The name of the step that has written the chunk, if it was inside one. */
+  readonly step: string | undefined;
+  /** Where to go on reading behind this item, in any process. */
+  readonly cursor: string;
+}
+
+/** @internal As it crosses the border. */
+export type OutputItemFields = [
+  text: string,
+  isDiscard: boolean,
+  index: number,
+  step: string | undefined,
+  cursor: string,
+];
+
+/** @internal */
+export const outputItem = ([text, isDiscard, index, step, cursor]: OutputItemFields): OutputItem =>
+  data({ text, isDiscard, index, step, cursor });
 
 /** The peers that keep a key. */
 export interface Owners {
@@ -2331,7 +2388,7 @@ export interface Why {
   readonly remedy: string;
   /**
    * What it waits for: the id of a task, an event or a worker, the name of a checkpoint, or a limit such as
-   * "kind:send", "tenant:acme" or "pool".
+   * "kind:send", "tenant:acme", "budget:gpt" or "pool".
    */
   readonly subject: string | undefined;
   /** How many are ahead of it, or how many the limit counts now. */

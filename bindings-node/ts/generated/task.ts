@@ -223,6 +223,51 @@ export class Task<T> extends Held<T> {
   }
 
   /**
+   * Returns the chunks that its handler has written so far, without those that were discarded. They are kept
+   * as long as the task.
+   * *Cost*: two round trips; more for long output of a task that has not ended.
+   */
+  async output(options?: CallOptions): Promise<records.OutputItem[]> {
+    return (await call<records.OutputItemFields[]>(this[NATIVE], "task.output", [], options)).map(
+      records.outputItem,
+    );
+  }
+
+  /**
+   * Waits for output behind the cursor of an earlier item, or from the start if that is empty text. It returns
+   * no item once the task is done and all is read.
+   *
+   * *Errors*: `invalid` for a text that is no cursor; after the last output, `conflict` if the task was given
+   * up or cancelled.
+   * *Consistency*: a reader that obeys each discard ends with the output of the tries that count, from any
+   * cursor.
+   * *Cost*: two round trips.
+   */
+  async nextOutput(after: string, options?: CallOptions): Promise<records.OutputItem[]> {
+    return (await call<records.OutputItemFields[]>(this[NATIVE], "task.next_output", [after], options)).map(
+      records.outputItem,
+    );
+  }
+
+  /**
+   * Returns the value that its handler has published last under this name; nothing if there is none when the
+   * `timeoutMs` is over, or the task has ended. It needs no worker.
+   * *Cost*: two round trips, and as many whenever the task changes while this waits.
+   */
+  async published(name: string, options?: Options.PublishedOptions): Promise<T | undefined> {
+    const found = await call<Content | undefined>(this[NATIVE], "task.published", [name], options);
+    return found === undefined ? undefined : this[VALUES].decodeResult(found);
+  }
+
+  /**
+   * Returns the names under which its handler has published values, sorted.
+   * *Cost*: two round trips.
+   */
+  async publishedNames(options?: CallOptions): Promise<string[]> {
+    return await call(this[NATIVE], "task.published_names", [], options);
+  }
+
+  /**
    * Sends a message to the mailbox of this name. Its handler gets all messages of a mailbox in order, each
    * once: see `nextMessage`.
    *
@@ -312,5 +357,21 @@ export class Task<T> extends Held<T> {
   async *watchProgress(options?: CallOptions): AsyncGenerator<string, void, undefined> {
     for (let seen = await this.nextProgress("", options); seen; seen = await this.nextProgress(seen, options))
       yield seen;
+  }
+
+  /**
+   * Yields the output of the task behind a cursor, or from the start, until the task has ended. At an item
+   * with `isDiscard`, drop the chunks from its `index` on.
+   *
+   * *Errors*: as `nextOutput`.
+   */
+  async *watchOutput(
+    after?: string | null,
+    options?: CallOptions,
+  ): AsyncGenerator<records.OutputItem, void, undefined> {
+    for (let items = await this.nextOutput(after ?? "", options); items.length > 0; ) {
+      yield* items;
+      items = await this.nextOutput(items[items.length - 1]?.cursor ?? "", options);
+    }
   }
 }

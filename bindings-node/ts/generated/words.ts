@@ -296,6 +296,8 @@ export type TaskState =
  * far longer than others take.
  * - `"worker_stuck"`: The event loop of its worker or consumer is blocked.
  * - `"diverged"`: Its workflow has left the path that earlier runs have recorded.
+ * - `"budget"`: A budget that its kind spends is used up.
+ * - `"hold"`: A handler has put its kind or its tenant on hold for a time.
  */
 export type WaitCause =
   | "nothing"
@@ -317,7 +319,9 @@ export type WaitCause =
   | "child"
   | "hung"
   | "worker_stuck"
-  | "diverged";
+  | "diverged"
+  | "budget"
+  | "hold";
 
 /**
  * What happens if a stream is full and a group has not acknowledged the oldest events.

@@ -70,6 +70,7 @@ from .options import KindOptions, ScheduleOptions, TaskOptions, WorkOptions
 from .records import *
 from .runtime import Opening
 from .snapshot import Snapshot
+from .together import many
 
 if _typing.TYPE_CHECKING:
     from .events import _MapEvent as MapEvent
@@ -108,5 +109,5 @@ __all__ += ["ChannelLeft", "ChannelMessage", "ChannelPeer", "ChannelReset", "Cha
 __all__ += ["CheckpointInfo", "Command", "Decision", "Invocation", "Limiter", "SuspendedError"]
 __all__ += ["BlockedTasks", "ConsumerInfo", "ErrorGroup", "GroupSample", "LogLine", "PoolSample"]
 __all__ += ["ScheduleRun", "SeekPreview", "TaskLog", "WaitingTasks"]
-__all__ += ["Statement", "submit"]
+__all__ += ["BudgetInfo", "OutputItem", "Statement", "many", "submit"]
 __all__ += ["PubSub", "Sent", "Subscription", "TopicEvent", "TopicGap", "TopicMessage"]

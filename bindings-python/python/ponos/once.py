@@ -22,6 +22,7 @@ from .errors import ConflictError
 from .failure import described
 from .handling import _current
 from .loop_state import frames_of
+from .origin import in_try
 from .run import run_of
 from .task_branches import TaskWait, in_function
 from .thread_branches import ThreadWait
@@ -61,6 +62,8 @@ class Once:
         self._form = form
         self._retries = retries
         self._has_failed = False
+        #: What the core calls the current try.
+        self._try = ""
         self._retry_if = retry_if
         self._timeout = timeout.total_seconds() if isinstance(timeout, timedelta) else timeout
         self._run = run_of(job)
@@ -121,10 +124,11 @@ class Once:
     def _begin(self) -> Any:
         return self._job._checkpoint("job.once", self._name, self._retries, [self._timeout])
 
-    def _has_to_run(self, action: str, json: str = "", conflict: str = "") -> bool:
+    def _has_to_run(self, action: str, detail: str = "", conflict: str = "") -> bool:
         if action != "raise":
+            self._try = detail
             return action == "run"
-        error = stored_error.restore(json, _local_values)
+        error = stored_error.restore(detail, _local_values)
         raise ConflictError(conflict, operation="job.once", object=self._job.kind) if error is None else error
 
     async def _try_on_loop(self) -> Any:
@@ -132,7 +136,7 @@ class Once:
         # Python 3.10 does not count cancellations. One that is yet to be raised is counted already.
         cancels = task.cancelling() - task._must_cancel if hasattr(task, "cancelling") else None
         try:
-            with around_steps.get()(self._name):
+            with around_steps.get()(self._name), in_try(self._try):
                 result = await (self._call() if self._timeout is None else self._call_in_task(self._timeout))
         except BaseException as error:
             if not _is_failure(error, is_cancelled=cancels is None or task.cancelling() > cancels):
@@ -146,7 +150,7 @@ class Once:
     def _try_in_thread(self) -> Any:
         threads = threading.enumerate()
         try:
-            with around_steps.get()(self._name):
+            with around_steps.get()(self._name), in_try(self._try):
                 result = self._function() if self._timeout is None else self._call_in_thread(self._timeout)
         except _Unfinished:
             self._run.unfinished += (self._name,)

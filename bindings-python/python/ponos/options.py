@@ -48,6 +48,15 @@ class KindOptions(TypedDict, total=False):
     "diverged". Each step is retried by `retries` and `retry_after`, and an error that leaves the handler ends the
     task. It `compensates`, and its replay is exact.
     """
+    together: int | None
+    """The most tasks that one call of its handler gets, up to 10,000. That has to be a handler for many. The call
+    counts once for the `concurrency` of its worker. Limits and fair shares count the tasks. Default: each task
+    has its own call.
+    """
+    gather: float | timedelta | None
+    """How long a worker waits for more tasks of such a call. Tasks that are ready by then still join it. In seconds.
+    Default: 50 ms.
+    """
 
 
 class ScheduleOptions(TypedDict, total=False):

@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "d63c9693e5ebb937"
+SCHEMA = "2f5399828391b316"
 
 
 class Announcement(Data, Generic[V]):
@@ -120,6 +120,28 @@ class BlockedTasks(Data):
     @classmethod
     def _of(cls, found: Any) -> BlockedTasks:
         return cls(found[0], found[1], found[2], found[3] / 1e6, found[4], Why(*found[5]))
+
+
+@dataclass(frozen=True)
+class BudgetInfo(Data):
+    """A budget that is set."""
+
+    name: str
+    """Its name."""
+    rate: int | None
+    """The units in a period, for all tenants together."""
+    tenant_rate: int | None
+    """The units in a period, for each tenant."""
+    period: float
+    """The period. In seconds."""
+    used: int
+    """The units of the last period that count for `rate`, with the estimates that are not settled. It is 0 without
+    that rate.
+    """
+
+    @classmethod
+    def _of(cls, found: Any) -> BudgetInfo:
+        return cls(found[0], found[1], found[2], found[3] / 1e6, found[4])
 
 
 @dataclass(frozen=True)
@@ -731,6 +753,22 @@ class ObjectInfo(Data):
     """Its name in the scope."""
     kind: Literal["map", "stream", "pool"]
     """Which primitive it is."""
+
+
+@dataclass(frozen=True)
+class OutputItem(Data):
+    """A chunk of a task's output, or the order to discard chunks."""
+
+    text: str
+    """The text of the chunk; empty for a discard."""
+    is_discard: bool
+    """Whether the chunks from `index` on do not count any more. A reader drops them, and keeps those before."""
+    index: int
+    """The place of the chunk in the output, from 0."""
+    step: str | None
+    """The name of the step that has written the chunk, if it was inside one."""
+    cursor: str
+    """Where to go on reading behind this item, in any process."""
 
 
 @dataclass(frozen=True)
@@ -1471,6 +1509,8 @@ class Why(Data):
         "hung",
         "worker_stuck",
         "diverged",
+        "budget",
+        "hold",
     ]
     """The cause."""
     reason: str
@@ -1479,7 +1519,7 @@ class Why(Data):
     """What would end the wait; empty if there is nothing to do."""
     subject: str | None
     """What it waits for: the id of a task, an event or a worker, the name of a checkpoint, or a limit such as
-    "kind:send", "tenant:acme" or "pool".
+    "kind:send", "tenant:acme", "budget:gpt" or "pool".
     """
     count: int | None
     """How many are ahead of it, or how many the limit counts now."""
@@ -1778,6 +1818,7 @@ __all__ = [
     "Backlog",
     "Batch",
     "BlockedTasks",
+    "BudgetInfo",
     "BulkResult",
     "ChannelAnnounced",
     "ChannelDown",
@@ -1813,6 +1854,7 @@ __all__ = [
     "MapPage",
     "MemberInfo",
     "ObjectInfo",
+    "OutputItem",
     "Owners",
     "PendingEvent",
     "PoolInfo",

@@ -43,11 +43,20 @@ impl Worker {
 
     #[doc(hidden)]
     pub fn task(&self, SharedRun(run): SharedRun) -> Box<HostedTask> {
-        Box::new(HostedTask { job: Job::new(self.runners[run.part].clone(), run), mailbox: OnceLock::new() })
+        Box::new(HostedTask {
+            job: Job::new(self.runners[run.runner].clone(), run),
+            mailbox: OnceLock::new(),
+        })
     }
 }
 
 impl HostedTask {
+    /// The tasks of its call: see [`Job::gathered`].
+    #[must_use]
+    pub fn gathered(&self) -> Vec<Self> {
+        self.job.gathered().into_iter().map(|job| Self { job, mailbox: OnceLock::new() }).collect()
+    }
+
     /// The call of its handler.
     #[must_use]
     pub fn call(&self) -> &Call<SharedRun> {

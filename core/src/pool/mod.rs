@@ -44,6 +44,7 @@ pub use ponos_pool_model::pool::produce::schedule::{CatchUp, Overlap};
 pub use ponos_pool_model::pool::retry::{Retry, UsedUp};
 pub use ponos_pool_model::pool::task::{Moves, Taken, Unique, While};
 
+pub use control::budgets::{Budget, BudgetInfo};
 pub use control::bulk::BulkResult;
 pub use control::resume_plan::{ResumeOptions, ResumePlan};
 pub use inspect::attempts::{Attempt, AttemptOutcome};
@@ -61,6 +62,7 @@ pub use inspect::workers::WorkerInfo;
 pub use options::{KindOptions, PoolOptions, TaskOptions, WorkOptions};
 pub use produce::batch::{Batch, BatchCounts, BatchOptions};
 pub use produce::enqueue::NewTasks;
+pub use produce::output::OutputItem;
 pub use produce::schedule::{ScheduleInfo, ScheduleOptions, ScheduleRun, When};
 pub use resident::handler::{Letter, Resident, Turn};
 pub use resident::reconcile::Reconciled;

@@ -469,6 +469,10 @@ pub struct KindOptions {
     pub exact_replay: Option<bool>,
     /// Whether it is a declared workflow: see [`KindOptions::workflow()`].
     pub workflow: bool,
+    /// The most tasks that one call of its [handler for many](super::Handlers::on_many) gets.
+    pub together: Option<usize>,
+    /// For how long a worker waits for more tasks of such a call. Default: 50 ms.
+    pub gather: Option<Duration>,
 }
 
 impl KindOptions {
@@ -554,7 +558,41 @@ impl KindOptions {
         self
     }
 
+    /// Lets one call of its [handler for many](super::Handlers::on_many) get up to so many tasks, at most 10,000. The call counts once for
+    /// the concurrency of its worker. Limits and fair shares count the tasks.
+    #[must_use]
+    pub const fn together(mut self, tasks: usize) -> Self {
+        self.together = Some(tasks);
+        self
+    }
+
+    /// Sets for how long a worker waits for more tasks of a call. Tasks that are ready by then still join it.
+    #[must_use]
+    pub const fn gather(mut self, time: Duration) -> Self {
+        self.gather = Some(time);
+        self
+    }
+
+    fn check_together(&self) -> Result<()> {
+        const MAX_TOGETHER: usize = 10_000;
+        const MAX_GATHER_TIME: Duration = Duration::from_secs(3_600);
+        let problem = match self.together {
+            None if self.gather.is_some() => "gather needs the option together".to_owned(),
+            Some(tasks) if !(1..=MAX_TOGETHER).contains(&tasks) => {
+                format!("together={tasks} must be from 1 to {MAX_TOGETHER}")
+            }
+            Some(_) if self.gather > Some(MAX_GATHER_TIME) => "gather must be at most one hour".to_owned(),
+            Some(_) if self.workflow || self.compensates => {
+                "tasks that share a call have no checkpoints: leave out together, or workflow and compensates"
+                    .to_owned()
+            }
+            _ => return Ok(()),
+        };
+        Err(Error::invalid(problem))
+    }
+
     pub(super) fn stored(&self) -> Result<Options> {
+        self.check_together()?;
         if self.workflow && self.exact_replay == Some(false) {
             return Err(Error::invalid("the replay of a workflow is always exact: leave out exact_replay"));
         }

@@ -3,7 +3,9 @@
 package ponos
 
 /** The end of a handler: its result, or the text of its failure. */
-internal class CallEnd(val call: Long, val result: ByteArray?, val failure: String?)
+internal class CallEnd(val call: Long, val result: ByteArray?, val failure: String?) {
+    fun lower(): List<Any?> = listOf(call, result, failure)
+}
 
 /** A notice to a handler. Without a reason, the handler may finish. */
 internal class Stop(val call: Long, val reason: String?, val suspension: PonosException.Suspended?)
@@ -13,7 +15,7 @@ internal class Turn<G>(val first: Long, val begun: List<G>, val stops: List<Stop
 
 /** Reports [ends] and fetches the next turn; null at the end. [cast] gives the tasks or events their type. */
 internal fun <G> Handle.turn(operation: String, ends: List<CallEnd>, cast: (Any?) -> List<G>): Turn<G>? {
-    val answer = now(operation, BATCH, ends.map { listOf(it.call, it.result, it.failure) }) ?: return null
+    val answer = now(operation, BATCH, ends.map(CallEnd::lower)) ?: return null
     val (first, _, begun, stops) = answer.asFields()
     return Turn(first.asUnsigned(), cast(begun), stops.asListOf { it.asStop() })
 }

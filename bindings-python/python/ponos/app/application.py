@@ -17,6 +17,7 @@ from ..error import PonosError
 from ..errors import ConflictError, InvalidError
 from ..functions import open as open_client
 from ..options import KindOptions, ScheduleOptions, TaskOptions, WorkOptions
+from ..together import many
 from .arguments import Arguments
 from .awaiting import is_async
 from .connection import Connection, PinnedUrls, Shared
@@ -175,7 +176,7 @@ class App(Generic[V]):
 
         A function with parameters of its own becomes a `TaskFunction`; it gets the job too if its first parameter is a `Job`.
         A function that takes only a job, as the handlers of `Pool.work` do, stays as it is. A single parameter without an
-        annotation is the job.
+        annotation is the job. With `together`, the function takes a list of jobs: see `ponos.many`.
 
         Errors: `InvalidError` if the kind has a handler, for a task function in an app whose codec is not JSON, or if `on_dead`
         is a function that this app does not have.
@@ -207,16 +208,10 @@ class App(Generic[V]):
             defaults = defaults | {"on_dead": self._kind_of(on_dead)}
         if isinstance(function, TaskFunction):  # it gets a second kind
             function = function._function
-        handler, arguments = function, Arguments(function, kind, self.strict)
-        if not arguments.is_handler:
-            if self.codec is not None and self.codec.name != json.name:
-                raise InvalidError(f"{kind!r} takes its arguments as JSON: give the app codec=ponos.json")
-            self.codec = self.codec or json
-            handler, function = handler_of(function, arguments), TaskFunction(self, kind, function, arguments)
-        elif arguments.job_values is not None and self.codec in (None, json):
-            handler = handler_of(function, arguments)
-        if arguments.is_handler:
-            explain_missing_methods(function, kind)
+        if defaults.get("together") is None:
+            handler, function = self._handler_of(kind, function)
+        else:
+            handler = many(function)
         if (retry_if := defaults.get("retry_if")) is not None:
             if defaults.get("workflow"):
                 raise InvalidError(
@@ -230,6 +225,18 @@ class App(Generic[V]):
         self.handlers[kind] = handler
         self._kinds.append((function, kind))
         return function
+
+    def _handler_of(self, kind: str, function: Any) -> tuple[Any, Any]:
+        """The handler that calls a function, and what `task` returns for that."""
+        arguments = Arguments(function, kind, self.strict)
+        if arguments.is_handler:
+            explain_missing_methods(function, kind)
+            has_types = arguments.job_values is not None and self.codec in (None, json)
+            return handler_of(function, arguments) if has_types else function, function
+        if self.codec is not None and self.codec.name != json.name:
+            raise InvalidError(f"{kind!r} takes its arguments as JSON: give the app codec=ponos.json")
+        self.codec = self.codec or json
+        return handler_of(function, arguments), TaskFunction(self, kind, function, arguments)
 
     def _kind_of(self, on_dead: object) -> str:
         for function, kind in self._kinds:
@@ -324,6 +331,10 @@ class App(Generic[V]):
         options["defaults"] = self._kind_defaults(options.get("defaults") or {})
         if self.processes:
             system.check_child_processes()
+            if gathered := [kind for kind, given in options["defaults"].items() if given.get("together")]:
+                raise InvalidError(
+                    f"a child process runs one task at a time: run {gathered[0]!r} in an app without processes"
+                )
         elif self.max_tasks or self.max_memory:
             raise InvalidError("max_tasks and max_memory replace child processes: give processes too")
         connection = await self.open()

@@ -153,6 +153,9 @@ class _Wrapped:
             return partial(self._add, name)
         return self._work if name == "work" else member
 
+    def _gathered(self) -> list[Any]:
+        return [self._middleware.wrap(job) for job in self._inner._gathered()]
+
     def _work(self, handlers: Mapping[str, Around], **options: Any) -> Any:
         wrapped = {kind: self._middleware._wrap_handler(handler) for kind, handler in handlers.items()}
         return self._inner.work(wrapped, **options)

@@ -35,12 +35,14 @@ from ..lending import lending
 from ..local import Command
 from ..once import Once
 from ..options import KindOptions
+from ..origin import current_origin
 from ..records import (
     NEWS,
     Announcement,
     Attempt,
     Backlog,
     Batch,
+    BudgetInfo,
     BulkResult,
     ChannelEvent,
     ChannelPeer,
@@ -62,6 +64,7 @@ from ..records import (
     MapInfo,
     MapPage,
     Message,
+    OutputItem,
     Owners,
     PendingEvent,
     PoolInfo,
@@ -3037,6 +3040,37 @@ class Pool(Held[V]):
         """
         do(self._ask, "pool.drain", worker)
 
+    def limit_budget(
+        self,
+        name: str,
+        *,
+        rate: int | None = None,
+        tenant_rate: int | None = None,
+        period: float | timedelta | None = None,
+    ) -> None:
+        """Sets a budget, such as the tokens of a provider, which handlers `spend` over all workers. All units of a
+        period may be spent at once.
+
+        Args:
+            rate: The units in any `period`, for all tenants together. Default: no limit.
+            tenant_rate: The units in any `period`, for each tenant. Default: no limit.
+            period: The period of both rates. A rate needs one. In seconds.
+
+        Errors: `InvalidError`, `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Consistency: when this returns, no spend exceeds it. What was spent still counts, and the same budget again
+        changes nothing.
+        Cost: one round trip; a few more if it changes.
+        """
+        do(self._ask, "pool.limit_budget", name, [rate, tenant_rate, period])
+
+    def budgets(self) -> list[BudgetInfo]:
+        """Returns the budgets that are set, sorted by name.
+
+        Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
+        Cost: two round trips.
+        """
+        return [BudgetInfo._of(each) for each in do(self._ask, "pool.budgets")]
+
     def enqueue_and_notify(
         self,
         kind: str,
@@ -3405,6 +3439,62 @@ class Task(Held[V]):
         """
         return [CheckpointInfo(*each) for each in do(self._ask, "task.checkpoints")]
 
+    def output(self) -> list[OutputItem]:
+        """Returns the chunks that its handler has written so far, without those that were discarded. They are kept as
+        long as the task.
+
+        Cost: two round trips; more for long output of a task that has not ended.
+        """
+        return [OutputItem(*each) for each in do(self._ask, "task.output")]
+
+    def next_output(self, after: str) -> list[OutputItem]:
+        """Waits for output behind the cursor of an earlier item, or from the start if that is empty text. It returns no
+        item once the task is done and all is read.
+
+        Errors: `InvalidError` for a text that is no cursor; after the last output, `ConflictError` if the task was
+        given up or cancelled.
+        Consistency: a reader that obeys each discard ends with the output of the tries that count, from any cursor.
+        Cost: two round trips.
+        """
+        return [OutputItem(*each) for each in do(self._ask, "task.next_output", after)]
+
+    @overload
+    def published(self, name: str, *, timeout: float | timedelta | None = None, type: type[T]) -> T | None:
+        """Returns the value that its handler has published last under this name; nothing if there is none when the
+        `timeout` is over, or the task has ended. It needs no worker.
+
+        Args:
+            timeout: How long the call waits at most, if there is no such value yet. In seconds. Default: it does not wait.
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
+
+        Cost: two round trips, and as many whenever the task changes while this waits.
+        """
+
+    @overload
+    def published(
+        self, name: str, *, timeout: float | timedelta | None = None, type: UnionType | None = None
+    ) -> Any: ...
+
+    def published(self, name: str, *, timeout: float | timedelta | None = None, type: object = None) -> Any:
+        """Returns the value that its handler has published last under this name; nothing if there is none when the
+        `timeout` is over, or the task has ended. It needs no worker.
+
+        Args:
+            timeout: How long the call waits at most, if there is no such value yet. In seconds. Default: it does not wait.
+            type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
+
+        Cost: two round trips, and as many whenever the task changes while this waits.
+        """
+        found = do(self._ask, "task.published", name, [timeout])
+        return None if found is None else form_of(self._codec, name, type).result(found)
+
+    def published_names(self) -> list[str]:
+        """Returns the names under which its handler has published values, sorted.
+
+        Cost: two round trips.
+        """
+        return do(self._ask, "task.published_names")
+
     def notify(self, name: str, value: object) -> None:
         """Sends a message to the mailbox of this name. Its handler gets all messages of a mailbox in order, each once:
         see `next_message`.
@@ -3501,6 +3591,17 @@ class Task(Held[V]):
         seen = ""
         while seen := self.next_progress(seen):
             yield seen
+
+    def watch_output(self, after: str | None = None) -> Iterator[OutputItem]:
+        """Yields the output of the task behind a cursor, or from the start, until the task has ended. At an item with
+        `is_discard`, drop the chunks from its `index` on.
+
+        Errors: as `next_output`.
+        """
+        while items := self.next_output(after or ""):
+            for item in items:
+                after = item.cursor
+                yield item
 
     def __repr__(self) -> str:
         return f"<ponos.sync.Task {self.id}>"
@@ -5462,6 +5563,8 @@ class Job(Held[V]):
 
     Errors: `SuspendedError` if the task goes on in a later run, and `FencedError` if another worker has it: pass
     these on; `InvalidError` for a name that is used twice in a run.
+    Errors: `SuspendedError` if the task goes on in a later run, and `FencedError` if another worker has it: pass
+    these on.
     """
 
     __slots__ = ()
@@ -6285,6 +6388,65 @@ class Job(Held[V]):
         """
         self._ask("job.again", self._encode(payload))
 
+    def output(self, text: str) -> None:
+        """Adds a chunk of text to the output of the task, which `watch_output` of the task reads in any program. If its
+        step or its attempt does not succeed, readers are told to discard it. A replay does not write it again.
+
+        Errors: `LimitedError` above 4 MiB, where each chunk counts 8 bytes and the name of its step too;
+        `InvalidError` for a resident.
+        Consistency: it is stored before the next checkpoint, and before the task ends.
+        Cost: it does not wait. The chunks of 100 ms share one write.
+        """
+        self._checkpoint("job.output", current_origin(), text)
+
+    def publish(self, name: str, value: object) -> None:
+        """Stores a value under a name, in the place of the last one. `published` of the task reads it in any program,
+        for as long as the task is kept. A replay does not set it back.
+
+        Errors: `LimitedError` if all values and their names have over 64 KiB.
+        Cost: one round trip, which sends all values of the task.
+        """
+        do(self._ask, "job.publish", name, encode_any(self._codec, value))
+
+    def spend(self, budget: str, estimate: int) -> str:
+        """Takes an estimate from a budget of the pool, and returns a receipt for `settle`. Call it just before the
+        request that it pays for; in a durable function, inside the step.
+
+        If the budget is used up, the handler is stopped as in a suspension. The task goes back to its place in the
+        queue, and uses no retry. If the next run would repeat an earlier spend or another step, the call waits
+        instead.
+
+        Errors: `NotFoundError` for an unknown budget; `InvalidError` for an estimate above its rate.
+        Consistency: each call counts once, and a replay does not count. An estimate that is never settled stays
+        spent.
+        Cost: one round trip, which concurrent calls share.
+        """
+        return self._checkpoint("job.spend", current_origin(), budget, estimate)
+
+    def settle(self, receipt: str, cost: int) -> None:
+        """Replaces the estimate of a `spend` with its true cost. What that frees goes to the tasks that wait.
+
+        Errors: `InvalidError` for a text that is no receipt.
+        Consistency: only the first call for a receipt counts, and only in the run that has got it. If the engine
+        cannot be reached, the estimate stays, with a warning.
+        Cost: one round trip, which concurrent calls share.
+        """
+        do(self._ask, "job.settle", receipt, cost)
+
+    def hold_kind(self, time: float | timedelta) -> None:
+        """Keeps all tasks of its kind queued for this time, as the header "Retry-After" asks. The call does not return:
+        the handler is stopped as in a suspension, once its other steps have ended. The task goes back to its place in
+        the queue, and uses no retry. `resume` of the pool ends a hold early.
+
+        Errors: `InvalidError` for a resident, or for over 366 days.
+        Cost: one round trip.
+        """
+        self._checkpoint("job.hold_kind", current_origin(), time)
+
+    def hold_tenant(self, time: float | timedelta) -> None:
+        """Keeps all tasks of its tenant queued for this time, as `hold_kind` does."""
+        self._checkpoint("job.hold_tenant", current_origin(), time)
+
     @overload
     def next_message(self, name: str, *, timeout: float | timedelta | None = None, type: type[T]) -> T | None:
         """Waits for the next message in the mailbox of this name, and returns it; nothing if the `timeout` is over
@@ -6486,6 +6648,9 @@ class Job(Held[V]):
 
     def _tell(self, operation: str, *args: object) -> None:
         self._ask(operation, *args)
+
+    def _gathered(self) -> list[Any]:
+        return [type(self)(each, self._codec) for each in self._ask("job.gathered")]
 
     def _stored(self, name: str) -> bytes:
         return self._ask("job.recall", name).encoded()

@@ -229,7 +229,8 @@ impl<W: Work> State<W> {
         }
         self.calls.changed = changed;
         while let Some(id) = self.calls.overdue.pop() {
-            let work = self.calls.get(id).and_then(|call| call.data.label());
+            // A call without work is a part of another one, whose handler may go on.
+            let Some(work) = self.calls.get(id).and_then(|call| call.data.label()) else { continue };
             tracing::warn!(target: TARGET, work, "a handler was to stop a second ago and still runs");
         }
     }

@@ -47,6 +47,10 @@ pub enum WaitCause {
     WorkerStuck,
     /// Its workflow has left the path that earlier runs have recorded.
     Diverged,
+    /// A budget that its kind spends is used up.
+    Budget,
+    /// A handler has put its kind or its tenant on hold for a time.
+    Hold,
 }
 
 impl WaitCause {
@@ -74,6 +78,8 @@ impl WaitCause {
             Self::Hung => "hung",
             Self::WorkerStuck => "worker_stuck",
             Self::Diverged => "diverged",
+            Self::Budget => "budget",
+            Self::Hold => "hold",
         }
     }
 }
@@ -88,7 +94,7 @@ pub struct Why {
     pub reason: String,
     /// What would end the wait; empty if there is nothing to do.
     pub remedy: String,
-    /// What it waits for: the id of a task, an event or a worker, the name of a checkpoint, or a limit such as "kind:send", "tenant:acme" or "pool".
+    /// What it waits for: the id of a task, an event or a worker, the name of a checkpoint, or a limit such as "kind:send", "tenant:acme", "budget:gpt" or "pool".
     pub subject: Option<String>,
     /// How many are ahead of it, or how many the limit counts now.
     pub count: Option<usize>,

@@ -250,10 +250,13 @@ local function load_limits()
   local first, last = read_account_keys + 1, #account_keys
   if first > last then return true end
   read_account_keys = last
-  local row_keys, count = { nil, nil, nil, nil, nil, nil }, 0
+  local row_keys, count = { nil, nil, nil, nil, nil, nil, nil, nil, nil }, 0
   for at = first, last do
     local key = account_keys[at]
-    if byte(key) ~= 84 then row_keys[count + 1], row_keys[count + 2], count = key, '!' .. key, count + 2 end
+    if byte(key) ~= 84 then
+      row_keys[count + 1], row_keys[count + 2], row_keys[count + 3] = key, '!' .. key, '~' .. key
+      count = count + 3
+    end
   end
   local rows, stored, row_at = call('HMGET', LIMITS, unpack(row_keys)), call('HMGET', ACCOUNTS, unpack(account_keys, first, last)), 1
   for at = first, last do
@@ -262,10 +265,10 @@ local function load_limits()
       plain_tallies[key] = value
     else
       local row, is_paused, waiting, running, next = rows[row_at], rows[row_at + 1], 0, 0, 0
-      if row and byte(row, -1) == 255 then return false end
+      if rows[row_at + 2] or (row and byte(row, -1) == 255) then return false end
       if value then waiting, running, next = read('>I8I8I8', value) end
       plain_accounts[key] = { waiting = waiting, running = running, next = next, bounds = (row or is_paused) and decode_bounds(row, is_paused) }
-      row_at = row_at + 2
+      row_at = row_at + 3
     end
   end
   return true
@@ -905,7 +908,7 @@ end
 end
 
 --@pool/modules.lua:3
-local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 42=\11 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_tasks=\1 add_update=\11 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 count_start=\3 crash=\2 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_run=\2 enter_with_all_retries=\2 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_archive=\21 has_stopped=\17 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_empty_queue=\25 note_overdraft=\25 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 rank_of_waking=\3 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 undo_start=\3 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
+local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 42=\11 43=\26 44=\28 45=\28 46=\28 47=\27 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_tasks=\1 add_update=\11 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 count_start=\3 covering=\7 crash=\2 decode_holds=\27 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_holds=\27 end_run=\2 enter_with_all_retries=\2 first_unheld_front=\7 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_archive=\21 has_stopped=\17 held_until=\27 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_empty_queue=\25 note_overdraft=\25 pace_start=\27 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 rank_of_waking=\3 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 return_turn=\4 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 undo_start=\3 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
 
 
 local touched, freed, routes = {}, {}, {}
@@ -1129,7 +1132,7 @@ local limit_rows = { lookups = 0 }
 
 local function rows_of(limit)
   local all = limit_rows.all
-  if all then return all[limit], all['!' .. limit] end
+  if all then return all[limit], all['!' .. limit], all['~' .. limit] end
   limit_rows.lookups = limit_rows.lookups + 1
 
   if limit_rows.lookups == 8 then limit_rows.count = tonumber(redis.pcall('HLEN', LIMITS)) end
@@ -1138,15 +1141,16 @@ local function rows_of(limit)
     limit_rows.all = {}
     for at = 1, #rows, 2 do limit_rows.all[rows[at]] = rows[at + 1] end
   end
-  return unpack(call('HMGET', LIMITS, limit, '!' .. limit))
+  return unpack(call('HMGET', LIMITS, limit, '!' .. limit, '~' .. limit))
 end
 
 
 local function account(limit)
   local found = accounts[limit]
   if found then return found end
-  local bounds, paused = rows_of(limit)
+  local bounds, paused, holds = rows_of(limit)
   found = { name = limit, waiting = 0, running = 0, paused = paused }
+  if holds then found.holds = machine.decode_holds(holds) end
   if bounds then machine.set_bounds(found, bounds) end
   accounts[limit] = found
   return found
@@ -1365,9 +1369,13 @@ local function forget_tokens(most)
   end
 end
 
-local function note(token, task)
+local function note_value(token, value)
   forget_tokens(2)
-  put_listed('O' .. token, task.id, 'O')
+  put_listed('O' .. token, value, 'O')
+end
+
+local function note(token, task)
+  note_value(token, task.id)
   return '\001' .. name(task.id)
 end
 
@@ -1375,7 +1383,7 @@ exports[16] = WAITS exports[17] = TIMED exports[18] = RUNS exports[19] = ENDED e
 exports[31] = merged_key exports[32] = class_by exports[33] = parse_class exports[34] = queue exports[35] = spec_of exports[36] = tasks exports[37] = saved exports[38] = decode_task exports[39] = task_by exports[40] = save exports[41] = encode_task exports[42] = queue_of
 exports[43] = line_of exports[44] = unique_of exports[45] = resident_of exports[46] = key_limit_of exports[47] = parts_of exports[48] = entry_of exports[49] = put_part exports[50] = put_body exports[51] = exists exports[52] = watch_deadline exports[53] = is_shadow
 exports[54] = is_fresh exports[55] = is_between_runs exports[56] = flush exports[57] = reserved exports[58] = notices exports[59] = changes exports[60] = new_reply exports[61] = report exports[62] = listed_task exports[63] = claimed exports[64] = repeated
-exports[65] = forget_tokens exports[66] = note exports[67] = deferred
+exports[65] = forget_tokens exports[66] = note exports[67] = note_value exports[68] = deferred
 --@pool/modules.lua:15
 end
 do local get = exports[3] local put = exports[4] local insert = exports[9] local remove = exports[10] local range = exports[11] local first = exports[12] local delete_listed = exports[14] local TIMED = exports[17] local ENDED = exports[19] local number = exports[20] local name = exports[21] local fields = exports[23] local record = exports[24] local set_timer = exports[25] local include = exports[26] local extension = exports[29] local tasks = exports[36] local saved = exports[37] local save = exports[40] local queue_of = exports[42] local line_of = exports[43] local resident_of = exports[45] local parts_of = exports[47] local entry_of = exports[48] local is_shadow = exports[53] local changes = exports[59] local report = exports[61] local listed_task = exports[62] -- luacheck: ignore 211
@@ -1577,19 +1585,24 @@ local function give_up(task, cause)
   report(synced.given_up, name(task.id))
 end
 
-exports[68] = rank_of exports[69] = turn_of exports[70] = group_of exports[71] = touch exports[72] = shrink_queue exports[73] = set_state exports[74] = route exports[75] = make_ready exports[76] = take_key exports[77] = release_key exports[78] = enter exports[79] = delete_part
-exports[80] = collect exports[81] = finish exports[82] = activate exports[83] = give_up
+exports[69] = rank_of exports[70] = turn_of exports[71] = group_of exports[72] = touch exports[73] = shrink_queue exports[74] = set_state exports[75] = route exports[76] = make_ready exports[77] = take_key exports[78] = release_key exports[79] = enter exports[80] = delete_part
+exports[81] = collect exports[82] = finish exports[83] = activate exports[84] = give_up
 --@pool/modules.lua:16
 end
-do local get = exports[3] local insert = exports[9] local remove = exports[10] local range = exports[11] local number = exports[20] local name = exports[21] local set_timer = exports[25] local include = exports[26] local account = exports[28] local upgrade = exports[30] local merged_key = exports[31] local parse_class = exports[33] local queue = exports[34] local reserved = exports[57] local listed_task = exports[62] local turn_of = exports[69] local touch = exports[71] local make_ready = exports[75] -- luacheck: ignore 211
+do local get = exports[3] local insert = exports[9] local remove = exports[10] local range = exports[11] local number = exports[20] local name = exports[21] local set_timer = exports[25] local include = exports[26] local account = exports[28] local upgrade = exports[30] local merged_key = exports[31] local parse_class = exports[33] local queue = exports[34] local reserved = exports[57] local listed_task = exports[62] local turn_of = exports[70] local touch = exports[72] local make_ready = exports[76] -- luacheck: ignore 211
 --@pool/control/limits.lua:3
-local function blocked(each)
+local function blocked_without_holds(each)
   if each.paused then return 2251799813685248 end
   local bounds = each.bounds
   if not bounds then return end
   if bounds.paused or each.running >= bounds.running then return 2251799813685248 end
   if each.next - bounds.tolerance > now * 1000 then return math.ceil((each.next - bounds.tolerance) / 1000) end
   return reserved[each.name] and now + 25
+end
+
+local function blocked(each)
+  local time, held = blocked_without_holds(each), each.holds and machine.held_until(each, '')
+  return held and max(held, time or 0) or time
 end
 
 local function retry_at(limit, time)
@@ -1611,6 +1624,7 @@ local function release_class(limit, subject)
 end
 
 local function release(limit)
+  if account(limit).holds then machine.end_holds(account(limit), now) end
   local is_key = sub(limit, 1, 1) == 'y'
   local prefix = (is_key and 'k' or 'h') .. name(limit)
   local each, most = account(limit), 16
@@ -1648,30 +1662,38 @@ local function hold(limit, time, turn, subject)
   wait_for_limit(limit, time)
 end
 
-commands[16] = function(command)
-  local limit, bounds = read('>I4c0I4c0', command, 2)
+local function cap_next_start(each)
+  local rate = each.bounds
+  each.next = min(each.next, rate and rate.interval > 0 and now * 1000 + rate.interval + rate.tolerance or 0)
+end
+
+local function set_limit(limit, bounds)
   local each = account(limit)
   if (each.limit or false) == (#bounds > 0 and bounds) then return '\000' end
   if string.find(limit, '\255', 1, true) and not upgrade(60000) then return '\006' end
   if #bounds > 0 then call('HSET', LIMITS, limit, bounds) else call('HDEL', LIMITS, limit) end
   machine.set_bounds(each, #bounds > 0 and bounds)
-  local rate = each.bounds
-  each.next = min(each.next, rate and rate.interval > 0 and now * 1000 + rate.interval + rate.tolerance or 0)
+  cap_next_start(each)
   include(freed, limit)
   return '\000'
 end
 
-exports[84] = blocked exports[85] = wait_for_limit exports[86] = release_freed exports[87] = hold
+commands[16] = function(command)
+  local limit, bounds = read('>I4c0I4c0', command, 2)
+  return set_limit(limit, bounds)
+end
+
+exports[85] = blocked exports[86] = wait_for_limit exports[87] = release_freed exports[88] = hold exports[89] = cap_next_start exports[90] = set_limit
 --@pool/modules.lua:17
 end
 
 
-exports[88] = call exports[89] = pack exports[90] = read exports[91] = sub exports[92] = byte exports[93] = unpack exports[94] = pcall exports[95] = concat exports[96] = min exports[97] = max exports[98] = floor
-exports[99] = RECORDS exports[100] = ACCOUNTS exports[101] = LIMITS exports[102] = ROUTES exports[103] = INDEX exports[104] = HEARTBEATS exports[105] = now exports[106] = stamp exports[107] = own_id_entry exports[108] = machine exports[109] = commands
-exports[110] = next_history exports[111] = new_offer exports[112] = takes_pushes exports[113] = crossed_pushes exports[114] = synced_tag
+exports[91] = call exports[92] = pack exports[93] = read exports[94] = sub exports[95] = byte exports[96] = unpack exports[97] = pcall exports[98] = concat exports[99] = min exports[100] = max exports[101] = floor
+exports[102] = RECORDS exports[103] = ACCOUNTS exports[104] = LIMITS exports[105] = ROUTES exports[106] = INDEX exports[107] = HEARTBEATS exports[108] = now exports[109] = stamp exports[110] = own_id_entry exports[111] = machine exports[112] = commands
+exports[113] = next_history exports[114] = new_offer exports[115] = takes_pushes exports[116] = crossed_pushes exports[117] = synced_tag
 
 local lazy_modules = {
-function() local get = exports[3] local prefetch = exports[5] local insert = exports[9] local name = exports[21] local blob = exports[22] local account = exports[28] local spec_of = exports[35] local task_by = exports[39] local put_body = exports[50] local exists = exports[51] local watch_deadline = exports[52] local claimed = exports[63] local repeated = exports[64] local group_of = exports[70] local activate = exports[82] local read = exports[90] local sub = exports[91] local stamp = exports[106] local own_id_entry = exports[107] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local get = exports[3] local prefetch = exports[5] local insert = exports[9] local name = exports[21] local blob = exports[22] local account = exports[28] local spec_of = exports[35] local task_by = exports[39] local put_body = exports[50] local exists = exports[51] local watch_deadline = exports[52] local claimed = exports[63] local repeated = exports[64] local group_of = exports[71] local activate = exports[83] local read = exports[93] local sub = exports[94] local stamp = exports[109] local own_id_entry = exports[110] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/produce/add.lua:4
 function machine.read_names(bytes, at)
   local names, count = {}, nil
@@ -1786,7 +1808,7 @@ end
 commands[2] = function(command) return machine.add_tasks(machine.read_add(command, 2), true) end
 --@pool/modules.lua:25
 end,
-function() local get = exports[3] local put = exports[4] local insert = exports[9] local range = exports[11] local ENDED = exports[19] local number = exports[20] local name = exports[21] local include = exports[26] local task_by = exports[39] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local put_body = exports[50] local exists = exports[51] local watch_deadline = exports[52] local is_shadow = exports[53] local is_between_runs = exports[55] local notices = exports[58] local changes = exports[59] local report = exports[61] local claimed = exports[63] local repeated = exports[64] local note = exports[66] local set_state = exports[73] local take_key = exports[76] local release_key = exports[77] local enter = exports[78] local finish = exports[81] local activate = exports[82] local give_up = exports[83] local read = exports[90] local min = exports[96] local now = exports[105] local stamp = exports[106] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local insert = exports[9] local range = exports[11] local ENDED = exports[19] local number = exports[20] local name = exports[21] local include = exports[26] local task_by = exports[39] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local put_body = exports[50] local exists = exports[51] local watch_deadline = exports[52] local is_shadow = exports[53] local is_between_runs = exports[55] local notices = exports[58] local changes = exports[59] local report = exports[61] local claimed = exports[63] local repeated = exports[64] local note = exports[66] local set_state = exports[74] local take_key = exports[77] local release_key = exports[78] local enter = exports[79] local finish = exports[82] local activate = exports[83] local give_up = exports[84] local read = exports[93] local min = exports[99] local now = exports[108] local stamp = exports[109] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/ends.lua:3
 function machine.succeed(task, result)
   local body = machine.body_for_archive(task)
@@ -1849,6 +1871,9 @@ function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
     machine.suspend_run(task, at, value)
   elseif ending == 7 and task.cancelled == 0 then
     machine.begin_again(task, value)
+  elseif ending == 9 then
+    machine.requeue(task, 0, 100)
+    machine.return_turn(task)
   elseif ending == 0 and not has_failed then
     machine.requeue(task, at, 100)
   elseif ending == 4 and task.cancelled == 0 then
@@ -1960,7 +1985,7 @@ commands[36] = function(command)
 end
 --@pool/modules.lua:26
 end,
-function() local call_with = exports[1] local get = exports[3] local insert = exports[9] local WAITS = exports[16] local RUNS = exports[18] local name = exports[21] local record = exports[24] local include = exports[26] local accounts = exports[27] local account = exports[28] local key_limit_of = exports[46] local parts_of = exports[47] local is_shadow = exports[53] local changes = exports[59] local report = exports[61] local deferred = exports[67] local call = exports[88] local pack = exports[89] local read = exports[90] local sub = exports[91] local byte = exports[92] local unpack = exports[93] local min = exports[96] local max = exports[97] local ACCOUNTS = exports[100] local now = exports[105] local machine = exports[108] -- luacheck: ignore 211
+function() local call_with = exports[1] local get = exports[3] local insert = exports[9] local WAITS = exports[16] local RUNS = exports[18] local name = exports[21] local record = exports[24] local include = exports[26] local accounts = exports[27] local account = exports[28] local key_limit_of = exports[46] local parts_of = exports[47] local is_shadow = exports[53] local changes = exports[59] local report = exports[61] local deferred = exports[68] local call = exports[91] local pack = exports[92] local read = exports[93] local sub = exports[94] local byte = exports[95] local unpack = exports[96] local min = exports[99] local max = exports[100] local ACCOUNTS = exports[103] local now = exports[108] local machine = exports[111] -- luacheck: ignore 211
 --@pool/counts.lua:4
 local function add_stored(each, stored)
   local waiting, running, next = 0, 0, 0
@@ -2125,6 +2150,9 @@ function machine.count_start(task)
     local each = rates[at]
     each.next = max(each.next, now * 1000) + each.bounds.interval
   end
+  local tenant, kind = unpack(machine.accounts_of(task))
+  if tenant.holds then machine.pace_start(tenant, task) end
+  if kind.holds then machine.pace_start(kind, task) end
   task.starts = min(task.starts + 1, 4294967295)
 end
 
@@ -2142,7 +2170,7 @@ function machine.undo_start(task)
 end
 --@pool/modules.lua:27
 end,
-function() local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local first = exports[12] local account = exports[28] local queue = exports[34] local turn_of = exports[69] local blocked = exports[84] local hold = exports[87] local byte = exports[92] local stamp = exports[106] local machine = exports[108] -- luacheck: ignore 211
+function() local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local first = exports[12] local account = exports[28] local extension = exports[29] local queue = exports[34] local queue_of = exports[42] local turn_of = exports[70] local blocked = exports[85] local hold = exports[88] local byte = exports[95] local unpack = exports[96] local stamp = exports[109] local machine = exports[111] -- luacheck: ignore 211
 --@pool/worker/turns.lua:3
 local function blocking(class)
   if account('p').paused then return 'p', 2251799813685248 end
@@ -2150,6 +2178,12 @@ local function blocking(class)
   class.account = class.account or account('k' .. class.kind)
   local time = blocked(class.account)
   return time and class.account.name, time
+end
+
+local function kinds_held_until(class, tenant, of_tenant)
+  if class.mode ~= 255 then return machine.held_until(of_tenant, class.kind) end
+  if machine.next_task(class, tenant) then return end
+  return select(2, machine.first_unheld_front(class, tenant, of_tenant))
 end
 
 function machine.front(class)
@@ -2161,7 +2195,8 @@ function machine.front(class)
       if is_grant and blocked(account('t' .. tenant)) then limit = nil end
       if limit then return hold(limit, time, turn, class.key) end
       if effort <= 0 then return turn, tenant end
-      time = blocked(account('t' .. tenant))
+      local of_tenant = account('t' .. tenant)
+      time = blocked(of_tenant) or of_tenant.holds and kinds_held_until(class, tenant, of_tenant)
       if not time and (class.mode ~= 255 or machine.next_task(class, tenant)) then return turn, tenant end
       effort = effort - 4
       remove(entry, class.turns)
@@ -2192,9 +2227,22 @@ function machine.use_turn(class, tenant)
   each.turn, each.used = stamp(), 0
   insert(turn_of(each), class.turns, true)
 end
+
+function machine.return_turn(task)
+  if task.state ~= 114 then return end
+  local own = queue_of(task).class
+  for _, class in ipairs({ own, unpack(extension.epoch > 0 and machine.covering(own) or {}) }) do
+    local each = queue(class, task.spec.tenant)
+    if each.size > 0 and each.turn > task.order then
+      if each.held == 0 then remove(turn_of(each), class.turns) end
+      each.turn, each.is_changed = task.order, true
+      if each.held == 0 then insert(turn_of(each), class.turns) end
+    end
+  end
+end
 --@pool/modules.lua:28
 end,
-function() local call_with = exports[1] local get = exports[3] local put = exports[4] local prefetch = exports[5] local insert = exports[9] local remove = exports[10] local range = exports[11] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[20] local name = exports[21] local record = exports[24] local set_timer = exports[25] local include = exports[26] local extension = exports[29] local tasks = exports[36] local encode_task = exports[41] local notices = exports[58] local new_reply = exports[60] local report = exports[61] local listed_task = exports[62] local call = exports[88] local pack = exports[89] local read = exports[90] local sub = exports[91] local unpack = exports[93] local pcall = exports[94] local concat = exports[95] local max = exports[97] local floor = exports[98] local ROUTES = exports[102] local HEARTBEATS = exports[104] local now = exports[105] local stamp = exports[106] local machine = exports[108] local commands = exports[109] local next_history = exports[110] local new_offer = exports[111] local takes_pushes = exports[112] local crossed_pushes = exports[113] local synced_tag = exports[114] -- luacheck: ignore 211
+function() local call_with = exports[1] local get = exports[3] local put = exports[4] local prefetch = exports[5] local insert = exports[9] local remove = exports[10] local range = exports[11] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[20] local name = exports[21] local record = exports[24] local set_timer = exports[25] local include = exports[26] local extension = exports[29] local tasks = exports[36] local encode_task = exports[41] local notices = exports[58] local new_reply = exports[60] local report = exports[61] local listed_task = exports[62] local call = exports[91] local pack = exports[92] local read = exports[93] local sub = exports[94] local unpack = exports[96] local pcall = exports[97] local concat = exports[98] local max = exports[100] local floor = exports[101] local ROUTES = exports[105] local HEARTBEATS = exports[107] local now = exports[108] local stamp = exports[109] local machine = exports[111] local commands = exports[112] local next_history = exports[113] local new_offer = exports[114] local takes_pushes = exports[115] local crossed_pushes = exports[116] local synced_tag = exports[117] -- luacheck: ignore 211
 --@pool/worker/membership.lua:3
 local function session_of(worker)
   local stored = get('w' .. worker)
@@ -2433,7 +2481,7 @@ commands[3] = function(command)
 end
 --@pool/modules.lua:29
 end,
-function() local remove = exports[10] local range = exports[11] local first = exports[12] local name = exports[21] local include = exports[26] local account = exports[28] local extension = exports[29] local class_by = exports[32] local parse_class = exports[33] local queue = exports[34] local key_limit_of = exports[46] local reserved = exports[57] local report = exports[61] local listed_task = exports[62] local shrink_queue = exports[72] local set_state = exports[73] local route = exports[74] local make_ready = exports[75] local finish = exports[81] local blocked = exports[84] local wait_for_limit = exports[85] local release_freed = exports[86] local pack = exports[89] local min = exports[96] local now = exports[105] local stamp = exports[106] local machine = exports[108] -- luacheck: ignore 211
+function() local remove = exports[10] local range = exports[11] local first = exports[12] local name = exports[21] local include = exports[26] local account = exports[28] local extension = exports[29] local class_by = exports[32] local parse_class = exports[33] local queue = exports[34] local key_limit_of = exports[46] local reserved = exports[57] local report = exports[61] local listed_task = exports[62] local shrink_queue = exports[73] local set_state = exports[74] local route = exports[75] local make_ready = exports[76] local finish = exports[82] local blocked = exports[85] local wait_for_limit = exports[86] local release_freed = exports[87] local pack = exports[92] local min = exports[99] local now = exports[108] local stamp = exports[109] local machine = exports[111] -- luacheck: ignore 211
 --@pool/worker/claim.lua:3
 local function single_classes(worker, group)
   local found = {}
@@ -2499,11 +2547,12 @@ end
 
 local function best(candidates, tenant, ahead)
   local location, lowest, task, source
+  local of_tenant = account('t' .. tenant)
   for at = 1, #candidates do
     local class, rank, id = candidates[at], nil, nil
     if class.mode == 255 then
       rank, id, class = machine.next_task(class, tenant)
-    elseif queue(class, tenant).size > 0 then
+    elseif queue(class, tenant).size > 0 and not (of_tenant.holds and machine.held_until(of_tenant, class.kind)) then
       rank, id = first(queue(class, tenant).key, ahead)
     end
     if rank and (not lowest or rank < lowest) then location, lowest, task, source = at, rank, id, class end
@@ -2552,7 +2601,8 @@ local function start(task, worker)
 end
 
 local function use_turns(candidates, at, class, tenant)
-  if candidates[at].mode == 255 and account('k' .. class.kind).bounds then machine.use_turn(class, tenant) end
+  local of_kind = candidates[at].mode == 255 and account('k' .. class.kind)
+  if of_kind and (of_kind.bounds or of_kind.holds) then machine.use_turn(class, tenant) end
   for _, each in ipairs(candidates) do
     machine.use_turn(each, tenant)
     if each.mode == 255 then machine.resume_next(each) end
@@ -2594,7 +2644,7 @@ function machine.claim(worker, profile, session, capacity)
 end
 --@pool/modules.lua:30
 end,
-function() local get = exports[3] local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local first = exports[12] local number = exports[20] local record = exports[24] local include = exports[26] local account = exports[28] local merged_key = exports[31] local class_by = exports[32] local parse_class = exports[33] local queue = exports[34] local report = exports[61] local turn_of = exports[69] local blocked = exports[84] local hold = exports[87] local pack = exports[89] local read = exports[90] local sub = exports[91] local stamp = exports[106] local machine = exports[108] -- luacheck: ignore 211
+function() local get = exports[3] local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local range = exports[11] local first = exports[12] local number = exports[20] local record = exports[24] local include = exports[26] local account = exports[28] local merged_key = exports[31] local class_by = exports[32] local parse_class = exports[33] local queue = exports[34] local report = exports[61] local turn_of = exports[70] local blocked = exports[85] local hold = exports[88] local pack = exports[92] local read = exports[93] local sub = exports[94] local min = exports[99] local stamp = exports[109] local machine = exports[111] -- luacheck: ignore 211
 --@pool/worker/fronts.lua:4
 local by_number, covers = {}, {}
 
@@ -2623,6 +2673,7 @@ local function covering(class)
   end
   return found
 end
+machine.covering = covering
 
 function machine.seat(worker) return record('>I4I4I8B', get(merged_key(0, 'w') .. worker)) end
 
@@ -2641,7 +2692,11 @@ end
 local function insert_front(merged, class, tenant, rank, id, resumed)
   insert(front_entry(merged, class, tenant, rank, id))
   local each = queue(merged, tenant)
-  if each.size > 0 then return end
+  if each.size > 0 then
+    local limit = 't' .. tenant
+    if each.held == 1 and account(limit).holds then include(freed, limit) end
+    return
+  end
   each.size, each.held, each.is_changed = 1, 0, true
   each.turn, each.used = resumed and resumed.turn or stamp(), resumed and resumed.used or 0
   insert(turn_of(each), merged.turns, not resumed)
@@ -2696,15 +2751,28 @@ local function suspend(merged, class, tenant)
 end
 
 
+function machine.first_unheld_front(merged, tenant, of_tenant)
+  local fronts, earliest = fronts_key(merged, tenant), nil
+  for _, entry in ipairs(range(fronts, 24)) do
+    local time = machine.held_until(of_tenant, parse_class(entry, #fronts + 9).kind)
+    if not time then return entry end
+    earliest = min(earliest or time, time)
+  end
+  return nil, earliest
+end
+
+
 function machine.next_task(merged, tenant)
   if queue(merged, tenant).size == 0 then return end
-  local fronts = fronts_key(merged, tenant)
+  local fronts, of_tenant = fronts_key(merged, tenant), account('t' .. tenant)
   while true do
-    local rank, rest, entry = first(fronts)
-    if not rank then return end
-    local class, behind = parse_class(rest, 1)
+    local entry
+    if of_tenant.holds then entry = machine.first_unheld_front(merged, tenant, of_tenant) else entry = select(3, first(fronts)) end
+    if not entry then return end
+    local rank, class_at = read('>I8', entry, #fronts + 1)
+    local class, behind = parse_class(entry, class_at)
     class.account = class.account or account('k' .. class.kind)
-    if not blocked(class.account) then return rank, sub(rest, behind), class end
+    if not blocked(class.account) then return rank, sub(entry, behind), class end
     effort = effort - 4
     remove(entry, fronts)
     suspend(merged, class, tenant)
@@ -2721,7 +2789,7 @@ function machine.resume_next(merged)
 end
 --@pool/modules.lua:31
 end,
-function() local get = exports[3] local UNREAD = exports[7] local range = exports[11] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[20] local name = exports[21] local record = exports[24] local set_timer = exports[25] local include = exports[26] local extension = exports[29] local merged_key = exports[31] local parse_class = exports[33] local notices = exports[58] local report = exports[61] local pack = exports[89] local read = exports[90] local sub = exports[91] local pcall = exports[94] local concat = exports[95] local now = exports[105] local stamp = exports[106] local machine = exports[108] -- luacheck: ignore 211
+function() local get = exports[3] local UNREAD = exports[7] local range = exports[11] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[20] local name = exports[21] local record = exports[24] local set_timer = exports[25] local include = exports[26] local extension = exports[29] local merged_key = exports[31] local parse_class = exports[33] local notices = exports[58] local report = exports[61] local pack = exports[92] local read = exports[93] local sub = exports[94] local pcall = exports[97] local concat = exports[98] local now = exports[108] local stamp = exports[109] local machine = exports[111] -- luacheck: ignore 211
 --@pool/worker/merge.lua:3
 local function seat_key(worker) return merged_key(0, 'w') .. worker end
 local function profile_key(profile) return merged_key(0, 'p') .. number(profile) end
@@ -2851,7 +2919,7 @@ function machine.merged_classes(worker, group, given_profile)
 end
 --@pool/modules.lua:32
 end,
-function() local get = exports[3] local put = exports[4] local remove = exports[10] local range = exports[11] local first = exports[12] local RUNS = exports[18] local ENDED = exports[19] local name = exports[21] local record = exports[24] local set_timer = exports[25] local include = exports[26] local parse_class = exports[33] local task_by = exports[39] local report = exports[61] local listed_task = exports[62] local set_state = exports[73] local route = exports[74] local make_ready = exports[75] local enter = exports[78] local collect = exports[80] local finish = exports[81] local read = exports[90] local sub = exports[91] local byte = exports[92] local min = exports[96] local now = exports[105] local machine = exports[108] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local remove = exports[10] local range = exports[11] local first = exports[12] local RUNS = exports[18] local ENDED = exports[19] local name = exports[21] local record = exports[24] local set_timer = exports[25] local include = exports[26] local parse_class = exports[33] local task_by = exports[39] local report = exports[61] local listed_task = exports[62] local set_state = exports[74] local route = exports[75] local make_ready = exports[76] local enter = exports[79] local collect = exports[81] local finish = exports[82] local read = exports[93] local sub = exports[94] local byte = exports[95] local min = exports[99] local now = exports[108] local machine = exports[111] -- luacheck: ignore 211
 --@pool/timers.lua:3
 function machine.reroute()
   if header.passes == 0 then return end
@@ -2935,7 +3003,7 @@ function machine.run_timers()
 end
 --@pool/modules.lua:33
 end,
-function() local get = exports[3] local blob = exports[22] local fields = exports[23] local parts_of = exports[47] local put_part = exports[49] local pack = exports[89] local read = exports[90] local sub = exports[91] local pcall = exports[94] local min = exports[96] local now = exports[105] local machine = exports[108] -- luacheck: ignore 211
+function() local get = exports[3] local blob = exports[22] local fields = exports[23] local parts_of = exports[47] local put_part = exports[49] local pack = exports[92] local read = exports[93] local sub = exports[94] local pcall = exports[97] local min = exports[99] local now = exports[108] local machine = exports[111] -- luacheck: ignore 211
 --@pool/inspect/attempts.lua:4
 local function append_failure(stored, failure)
   local count, all, at = read('>I4', stored) + 1, stored .. failure, 5
@@ -2971,7 +3039,7 @@ function machine.append_log(stored, text)
 end
 --@pool/modules.lua:34
 end,
-function() local get = exports[3] local prefetch = exports[5] local remove = exports[10] local delete_listed = exports[14] local ENDED = exports[19] local number = exports[20] local blob = exports[22] local record = exports[24] local upgrade = exports[30] local task_by = exports[39] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local put_body = exports[50] local claimed = exports[63] local repeated = exports[64] local note = exports[66] local set_state = exports[73] local release_key = exports[77] local enter = exports[78] local delete_part = exports[79] local collect = exports[80] local pack = exports[89] local read = exports[90] local sub = exports[91] local byte = exports[92] local unpack = exports[93] local min = exports[96] local max = exports[97] local now = exports[105] local stamp = exports[106] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local get = exports[3] local prefetch = exports[5] local remove = exports[10] local delete_listed = exports[14] local ENDED = exports[19] local number = exports[20] local blob = exports[22] local record = exports[24] local upgrade = exports[30] local task_by = exports[39] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local put_body = exports[50] local claimed = exports[63] local repeated = exports[64] local note = exports[66] local set_state = exports[74] local release_key = exports[78] local enter = exports[79] local delete_part = exports[80] local collect = exports[81] local pack = exports[92] local read = exports[93] local sub = exports[94] local byte = exports[95] local unpack = exports[96] local min = exports[99] local max = exports[100] local now = exports[108] local stamp = exports[109] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/durable/checkpoints.lua:3
 local function new_checkpoint(kind, state, order, began, ended, due, failures, cause, child, error, among, value)
   return kind and {
@@ -3167,7 +3235,9 @@ function machine.begin_again(task, restart)
   if #signals > count then renumber(signals) end
   machine.clear_step_failure(task)
   local lasting = {}
-  for _, part in ipairs({ 'tc', 'o' }) do lasting[part] = get(parts_of(task) .. part) or nil end
+  for _, part in ipairs({ 'tc', 'o', 'v' }) do
+    lasting[part] = get(parts_of(task) .. part) or nil
+  end
   collect(parts_of(task))
   task.order, task.has_parts, task.crashes = stamp(), 0, 0
   put_body(task, body)
@@ -3188,7 +3258,7 @@ function machine.forget(task, title)
 end
 --@pool/modules.lua:35
 end,
-function() local get = exports[3] local insert = exports[9] local remove = exports[10] local range = exports[11] local delete_listed = exports[14] local ENDED = exports[19] local number = exports[20] local name = exports[21] local set_timer = exports[25] local upgrade = exports[30] local task_by = exports[39] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local pack = exports[89] local read = exports[90] local sub = exports[91] local byte = exports[92] local now = exports[105] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local get = exports[3] local insert = exports[9] local remove = exports[10] local range = exports[11] local delete_listed = exports[14] local ENDED = exports[19] local number = exports[20] local name = exports[21] local set_timer = exports[25] local upgrade = exports[30] local task_by = exports[39] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local pack = exports[92] local read = exports[93] local sub = exports[94] local byte = exports[95] local now = exports[108] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/durable/children.lua:3
 local function take_outcome(checkpoint, child)
   if child.state == 111 then
@@ -3286,7 +3356,7 @@ function machine.cancel_orphan(subject)
 end
 --@pool/modules.lua:36
 end,
-function() local get = exports[3] local put = exports[4] local remove = exports[10] local put_listed = exports[13] local ENDED = exports[19] local number = exports[20] local name = exports[21] local record = exports[24] local set_timer = exports[25] local spec_of = exports[35] local task_by = exports[39] local unique_of = exports[44] local resident_of = exports[45] local parts_of = exports[47] local put_body = exports[50] local watch_deadline = exports[52] local is_fresh = exports[54] local is_between_runs = exports[55] local note = exports[66] local set_state = exports[73] local release_key = exports[77] local collect = exports[80] local finish = exports[81] local pack = exports[89] local sub = exports[91] local min = exports[96] local floor = exports[98] local now = exports[105] local machine = exports[108] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local remove = exports[10] local put_listed = exports[13] local ENDED = exports[19] local number = exports[20] local name = exports[21] local record = exports[24] local set_timer = exports[25] local spec_of = exports[35] local task_by = exports[39] local unique_of = exports[44] local resident_of = exports[45] local parts_of = exports[47] local put_body = exports[50] local watch_deadline = exports[52] local is_fresh = exports[54] local is_between_runs = exports[55] local note = exports[66] local set_state = exports[74] local release_key = exports[78] local collect = exports[81] local finish = exports[82] local pack = exports[92] local sub = exports[94] local min = exports[99] local floor = exports[101] local now = exports[108] local machine = exports[111] -- luacheck: ignore 211
 --@pool/produce/names.lua:4
 local function bound_name(spec)
   local suffix = '\000' .. spec.kind
@@ -3390,7 +3460,7 @@ function machine.replace(add, template, holder)
 end
 --@pool/modules.lua:37
 end,
-function() local get = exports[3] local put = exports[4] local insert = exports[9] local remove = exports[10] local range = exports[11] local ENDED = exports[19] local number = exports[20] local name = exports[21] local record = exports[24] local upgrade = exports[30] local task_by = exports[39] local save = exports[40] local put_part = exports[49] local set_state = exports[73] local finish = exports[81] local activate = exports[82] local pack = exports[89] local read = exports[90] local sub = exports[91] local max = exports[97] local machine = exports[108] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local insert = exports[9] local remove = exports[10] local range = exports[11] local ENDED = exports[19] local number = exports[20] local name = exports[21] local record = exports[24] local upgrade = exports[30] local task_by = exports[39] local save = exports[40] local put_part = exports[49] local set_state = exports[74] local finish = exports[82] local activate = exports[83] local pack = exports[92] local read = exports[93] local sub = exports[94] local max = exports[100] local machine = exports[111] -- luacheck: ignore 211
 --@pool/produce/followers.lua:3
 local function unblock(task, due)
   if task.pending > 0 then set_state(task, 98, due) else activate(task, due, 100) end
@@ -3484,7 +3554,7 @@ function machine.release_result(key)
 end
 --@pool/modules.lua:38
 end,
-function() local get = exports[3] local put = exports[4] local prefetch = exports[5] local insert = exports[9] local remove = exports[10] local range = exports[11] local first = exports[12] local ENDED = exports[19] local number = exports[20] local name = exports[21] local fields = exports[23] local record = exports[24] local tasks = exports[36] local decode_task = exports[38] local task_by = exports[39] local unique_of = exports[44] local parts_of = exports[47] local report = exports[61] local listed_task = exports[62] local forget_tokens = exports[65] local deferred = exports[67] local set_state = exports[73] local collect = exports[80] local pack = exports[89] local read = exports[90] local sub = exports[91] local byte = exports[92] local pcall = exports[94] local concat = exports[95] local min = exports[96] local max = exports[97] local floor = exports[98] local now = exports[105] local own_id_entry = exports[107] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local prefetch = exports[5] local insert = exports[9] local remove = exports[10] local range = exports[11] local first = exports[12] local ENDED = exports[19] local number = exports[20] local name = exports[21] local fields = exports[23] local record = exports[24] local tasks = exports[36] local decode_task = exports[38] local task_by = exports[39] local unique_of = exports[44] local parts_of = exports[47] local report = exports[61] local listed_task = exports[62] local forget_tokens = exports[65] local deferred = exports[68] local set_state = exports[74] local collect = exports[81] local pack = exports[92] local read = exports[93] local sub = exports[94] local byte = exports[95] local pcall = exports[97] local concat = exports[98] local min = exports[99] local max = exports[100] local floor = exports[101] local now = exports[108] local own_id_entry = exports[110] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/retention.lua:3
 local FINAL = { 'c', 'x', 'o' }
 
@@ -3764,7 +3834,7 @@ commands[27] = function(command)
 end
 --@pool/modules.lua:39
 end,
-function() local get = exports[3] local put = exports[4] local range = exports[11] local name = exports[21] local record = exports[24] local set_timer = exports[25] local include = exports[26] local upgrade = exports[30] local parse_class = exports[33] local task_by = exports[39] local parts_of = exports[47] local put_part = exports[49] local notices = exports[58] local claimed = exports[63] local rank_of = exports[68] local group_of = exports[70] local set_state = exports[73] local make_ready = exports[75] local read = exports[90] local sub = exports[91] local now = exports[105] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local range = exports[11] local name = exports[21] local record = exports[24] local set_timer = exports[25] local include = exports[26] local upgrade = exports[30] local parse_class = exports[33] local task_by = exports[39] local parts_of = exports[47] local put_part = exports[49] local notices = exports[58] local claimed = exports[63] local rank_of = exports[69] local group_of = exports[71] local set_state = exports[74] local make_ready = exports[76] local read = exports[93] local sub = exports[94] local now = exports[108] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/control/moves.lua:3
 function machine.regroup(subject)
   local tenant, behind = read('>I2c0', subject)
@@ -3809,7 +3879,7 @@ commands[28] = function(command)
 end
 --@pool/modules.lua:40
 end,
-function() local get = exports[3] local first = exports[12] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[20] local blob = exports[22] local record = exports[24] local task_by = exports[39] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local claimed = exports[63] local repeated = exports[64] local note = exports[66] local finish = exports[81] local pack = exports[89] local read = exports[90] local concat = exports[95] local max = exports[97] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local get = exports[3] local first = exports[12] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[20] local blob = exports[22] local record = exports[24] local task_by = exports[39] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local claimed = exports[63] local repeated = exports[64] local note = exports[66] local finish = exports[82] local pack = exports[92] local read = exports[93] local concat = exports[98] local max = exports[100] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/residents.lua:3
 local function inbox_of(task)
   local stored = get(parts_of(task) .. 'tx') or '\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000'
@@ -3899,7 +3969,7 @@ commands[11] = function(command)
 end
 --@pool/modules.lua:41
 end,
-function() local get = exports[3] local remove = exports[10] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[20] local blob = exports[22] local record = exports[24] local set_timer = exports[25] local task_by = exports[39] local is_fresh = exports[54] local report = exports[61] local pack = exports[89] local read = exports[90] local sub = exports[91] local byte = exports[92] local now = exports[105] local stamp = exports[106] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local get = exports[3] local remove = exports[10] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[20] local blob = exports[22] local record = exports[24] local set_timer = exports[25] local task_by = exports[39] local is_fresh = exports[54] local report = exports[61] local pack = exports[92] local read = exports[93] local sub = exports[94] local byte = exports[95] local now = exports[108] local stamp = exports[109] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/produce/schedules.lua:3
 local function schedule_of(key)
   local version, revision, due, timer, missed, last, plan, timing, template, behind = record('>I4I8I8I8I8I2c0I4c0I4c0I4c0', get(key))
@@ -3979,13 +4049,14 @@ commands[20] = function(command)
 end
 --@pool/modules.lua:42
 end,
-function() local get = exports[3] local put = exports[4] local TIMED = exports[17] local ENDED = exports[19] local name = exports[21] local include = exports[26] local account = exports[28] local task_by = exports[39] local is_shadow = exports[53] local enter = exports[78] local finish = exports[81] local call = exports[88] local read = exports[90] local sub = exports[91] local LIMITS = exports[101] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local TIMED = exports[17] local ENDED = exports[19] local name = exports[21] local include = exports[26] local account = exports[28] local task_by = exports[39] local is_shadow = exports[53] local enter = exports[79] local finish = exports[82] local call = exports[91] local read = exports[93] local sub = exports[94] local LIMITS = exports[104] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/control/operator.lua:3
 commands[23] = function(command)
   local limit, paused = read('>I4c0B', command, 2)
   if sub(limit, 1, 1) == 'S' then return machine.pause_schedule(limit, paused == 1) end
   if paused == 1 then call('HSET', LIMITS, '!' .. limit, '') else call('HDEL', LIMITS, '!' .. limit) end
   account(limit).paused = paused == 1
+  if paused == 0 and account(limit).holds then machine.end_holds(account(limit), 2251799813685248) end
   include(freed, limit)
   return '\000'
 end
@@ -4019,7 +4090,7 @@ commands[33] = function(command)
 end
 --@pool/modules.lua:43
 end,
-function() local put = exports[4] local insert = exports[9] local ENDED = exports[19] local account = exports[28] local decode_task = exports[38] local exists = exports[51] local watch_deadline = exports[52] local set_state = exports[73] local take_key = exports[76] local enter = exports[78] local call = exports[88] local read = exports[90] local pcall = exports[94] local min = exports[96] local max = exports[97] local LIMITS = exports[101] local HEARTBEATS = exports[104] local now = exports[105] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local put = exports[4] local insert = exports[9] local ENDED = exports[19] local account = exports[28] local decode_task = exports[38] local exists = exports[51] local watch_deadline = exports[52] local set_state = exports[74] local take_key = exports[77] local enter = exports[79] local call = exports[91] local read = exports[93] local pcall = exports[97] local min = exports[99] local max = exports[100] local LIMITS = exports[104] local HEARTBEATS = exports[107] local now = exports[108] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/import.lua:3
 commands[21] = function(command)
   local id, head, at = read('>I2c0I4c0', command, 2)
@@ -4058,7 +4129,7 @@ commands[21] = function(command)
 end
 --@pool/modules.lua:44
 end,
-function() local get = exports[3] local put = exports[4] local insert = exports[9] local remove = exports[10] local first = exports[12] local ENDED = exports[19] local record = exports[24] local set_timer = exports[25] local task_by = exports[39] local parts_of = exports[47] local deferred = exports[67] local collect = exports[80] local pack = exports[89] local read = exports[90] local sub = exports[91] local max = exports[97] local floor = exports[98] local now = exports[105] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local insert = exports[9] local remove = exports[10] local first = exports[12] local ENDED = exports[19] local record = exports[24] local set_timer = exports[25] local task_by = exports[39] local parts_of = exports[47] local deferred = exports[68] local collect = exports[81] local pack = exports[92] local read = exports[93] local sub = exports[94] local max = exports[100] local floor = exports[101] local now = exports[108] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/archive.lua:3
 local SHELF_PREFIXES = { [0] = 'J\000', [1] = 'J\001' }
 
@@ -4159,7 +4230,7 @@ commands[38] = function(command)
 end
 --@pool/modules.lua:45
 end,
-function() local get = exports[3] local remove = exports[10] local TIMED = exports[17] local ENDED = exports[19] local number = exports[20] local parts_of = exports[47] local finish = exports[81] local machine = exports[108] -- luacheck: ignore 211
+function() local get = exports[3] local remove = exports[10] local TIMED = exports[17] local ENDED = exports[19] local number = exports[20] local parts_of = exports[47] local finish = exports[82] local machine = exports[111] -- luacheck: ignore 211
 --@pool/durable/compensation.lua:3
 function machine.cancel_signal(task) return machine.checkpoint(task, '(cancel)') end
 
@@ -4197,7 +4268,7 @@ function machine.end_compensated(task)
 end
 --@pool/modules.lua:46
 end,
-function() local get = exports[3] local put = exports[4] local range = exports[11] local number = exports[20] local record = exports[24] local set_timer = exports[25] local task_by = exports[39] local save = exports[40] local encode_task = exports[41] local parts_of = exports[47] local put_part = exports[49] local pack = exports[89] local read = exports[90] local sub = exports[91] local now = exports[105] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local range = exports[11] local number = exports[20] local record = exports[24] local set_timer = exports[25] local task_by = exports[39] local save = exports[40] local encode_task = exports[41] local parts_of = exports[47] local put_part = exports[49] local pack = exports[92] local read = exports[93] local sub = exports[94] local now = exports[108] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/dead_letters.lua:3
 commands[39] = function(command)
   local dead_kind, follower = read('>I2c0I2c0', command, 2)
@@ -4250,7 +4321,7 @@ function machine.follow_dead_letters()
 end
 --@pool/modules.lua:47
 end,
-function() local get = exports[3] local put_listed = exports[13] local number = exports[20] local record = exports[24] local upgrade = exports[30] local task_by = exports[39] local parts_of = exports[47] local repeated = exports[64] local read = exports[90] local byte = exports[92] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local get = exports[3] local put_listed = exports[13] local number = exports[20] local record = exports[24] local upgrade = exports[30] local task_by = exports[39] local parts_of = exports[47] local repeated = exports[64] local read = exports[93] local byte = exports[95] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/durable/mailbox.lua:3
 commands[37] = function(command)
   local token, id, mailbox, value, starts, at = read('>I4c0I2c0I2c0I4c0I4', command, 2)
@@ -4277,7 +4348,7 @@ commands[37] = function(command)
 end
 --@pool/modules.lua:48
 end,
-function() local get = exports[3] local put = exports[4] local blob = exports[22] local record = exports[24] local set_timer = exports[25] local account = exports[28] local report = exports[61] local call = exports[88] local pack = exports[89] local read = exports[90] local byte = exports[92] local min = exports[96] local RECORDS = exports[99] local now = exports[105] local machine = exports[108] local commands = exports[109] -- luacheck: ignore 211
+function() local get = exports[3] local put = exports[4] local blob = exports[22] local record = exports[24] local set_timer = exports[25] local account = exports[28] local report = exports[61] local call = exports[91] local pack = exports[92] local read = exports[93] local byte = exports[95] local min = exports[99] local RECORDS = exports[102] local now = exports[108] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/parts/grants.lua:3
 commands[41] = function(command)
   local limit, expected, waiting, running, latest, ledger, row, next = read('>I4c0I4c0I8I8I8I4c0I4c0I8', command, 2)
@@ -4358,6 +4429,283 @@ commands[40] = function(command)
 end
 --@pool/modules.lua:49
 end,
+function() local get = exports[3] local prefetch = exports[5] local number = exports[20] local name = exports[21] local record = exports[24] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local changes = exports[59] local report = exports[61] local claimed = exports[63] local collect = exports[81] local pack = exports[92] local read = exports[93] local commands = exports[112] -- luacheck: ignore 211
+--@pool/output.lua:3
+commands[43] = function(command)
+  local id, fence, generation, page_number, page, published = read('>I2c0I8I4I4I4c0I4c0', command, 2)
+  local task = claimed(id, fence, 117)
+  if not task then return '\005' end
+  local parts, page_part = parts_of(task), 'p' .. number(generation) .. number(page_number)
+  prefetch({ parts .. 'u', parts .. page_part })
+  local stored = record('>I4', get(parts .. 'u'))
+  if (stored and stored > generation) or get(parts .. page_part) then return '\000' end
+  if stored ~= generation then
+    if stored then collect(parts .. 'p' .. number(stored)) end
+    put_part(task, 'u', pack('>I4', generation))
+  end
+  put_part(task, page_part, page)
+  if #published > 0 then put_part(task, 'v', published) end
+  save(task)
+  report(changes, '\005' .. name(id))
+  return '\000'
+end
+--@pool/modules.lua:50
+end,
+function() local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local fields = exports[23] local set_timer = exports[25] local include = exports[26] local account = exports[28] local report = exports[61] local cap_next_start = exports[89] local set_limit = exports[90] local call = exports[91] local pack = exports[92] local read = exports[93] local byte = exports[95] local pcall = exports[97] local concat = exports[98] local min = exports[99] local max = exports[100] local LIMITS = exports[104] local now = exports[108] local stamp = exports[109] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
+--@pool/control/holds.lua:3
+local function read_hold(bytes, at)
+  local kind, budget, decided, next, interval, expires, behind = read('>I2c0I2c0I8I8I8I8', bytes, at)
+  return { kind = kind, budget = budget, stamp = decided, next = next, interval = interval, expires = expires }, behind
+end
+
+local function read_holds(row)
+  local holds, count, at = {}, read('>I4', row)
+  for index = 1, count do holds[index], at = read_hold(row, at) end
+  return holds[1] and holds
+end
+
+function machine.decode_holds(row) return fields(pcall(read_holds, row)) end
+
+local function save_holds(each, holds)
+  local key, encoded = '~' .. each.name, { pack('>I4', #holds) }
+  each.holds = holds[1] and holds
+  if not each.holds then
+    call('HDEL', LIMITS, key)
+    return remove(key, UNREAD)
+  end
+  for _, held in ipairs(holds) do
+    report(encoded, pack('>I2c0I2c0I8I8I8I8', #held.kind, held.kind, #held.budget, held.budget, held.stamp, held.next, held.interval, held.expires))
+  end
+  call('HSET', LIMITS, key, concat(encoded))
+  insert(key, UNREAD)
+end
+
+function machine.held_until(each, kind)
+  local latest = now
+  for _, held in ipairs(each.holds) do
+    if held.kind == kind then latest = max(latest, min(math.ceil(held.next / 1000), held.expires)) end
+  end
+  return latest > now and latest
+end
+
+local function hold_older_workers(each, time)
+  if not each.bounds then set_limit(each.name, '\000\008\000\000\000\000\000\000\000\008\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\001\000\000\000\000\000\000') end
+  if byte(each.limit, -1) ~= 255 then each.next = max(each.next, time + each.bounds.tolerance) end
+end
+
+commands[47] = function(command)
+  local limit, behind = read('>I4c0', command, 2)
+  local new, each = read_hold(command, behind), account(limit)
+  local holds, place = each.holds or {}, 1
+  while holds[place] and (holds[place].kind ~= new.kind or holds[place].budget ~= new.budget) do place = place + 1 end
+  local old = holds[place]
+  if old and ((new.budget == '' and old.expires >= new.expires) or old.stamp > new.stamp) then return '\000' end
+  holds[place] = new
+  save_holds(each, holds)
+  if new.budget == '' then hold_older_workers(each, new.next) end
+  set_timer(new.expires, 'L' .. limit)
+  include(freed, limit)
+  return '\000'
+end
+
+function machine.end_holds(each, time)
+  local kept, is_of_handler = {}, false
+  for _, held in ipairs(each.holds) do
+    if held.expires > time then report(kept, held) else is_of_handler = is_of_handler or held.budget == '' end
+  end
+  if #kept == #each.holds then return end
+  save_holds(each, kept)
+  if not is_of_handler then return end
+  if each.limit == '\000\008\000\000\000\000\000\000\000\008\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\000\001\000\000\000\000\000\000' then set_limit(each.name, '') end
+  if each.next then cap_next_start(each) end
+end
+
+function machine.pace_start(each, task)
+  machine.end_holds(each, now)
+  local has_changed = false
+  for _, held in ipairs(each.holds or {}) do
+    if held.interval > 0 and (held.kind == '' or held.kind == task.spec.kind) then
+      held.next, has_changed = max(held.next, now * 1000 - 50000) + held.interval, true
+    end
+  end
+  if has_changed then save_holds(each, each.holds) end
+end
+--@pool/modules.lua:51
+end,
+function() local get = exports[3] local put = exports[4] local UNREAD = exports[7] local put_listed = exports[13] local delete_listed = exports[14] local number = exports[20] local name = exports[21] local blob = exports[22] local fields = exports[23] local record = exports[24] local set_timer = exports[25] local report = exports[61] local repeated = exports[64] local note_value = exports[67] local pack = exports[92] local read = exports[93] local pcall = exports[97] local concat = exports[98] local min = exports[99] local max = exports[100] local floor = exports[101] local now = exports[108] local stamp = exports[109] local commands = exports[112] -- luacheck: ignore 211
+--@pool/control/budgets.lua:3
+local function end_of_slot(period)
+  local length = max(1, math.ceil(period / 60))
+  return now - now % length + length + period + max(floor(length / 2), 50)
+end
+
+
+local function read_window(stored, latest)
+  local slots, tickets, deleted_at, _, count, at = {}, {}, read('>I8I2c0I4', stored)
+  for _ = 1, count do
+    local ends, units, spends, behind = read('>I8I8I4', stored, at)
+    if ends > now then report(slots, { ends = min(ends, latest), units = units, spends = spends }) end
+    at = behind
+  end
+  count, at = read('>I4', stored, at)
+  for _ = 1, count do
+    local part, kind, fence, cost, due, behind = read('>I4I2c0I8I8I8', stored, at)
+    if due + 2000 > now then report(tickets, { part = part, kind = kind, fence = fence, cost = cost, due = due }) end
+    at = behind
+  end
+  return slots, tickets, deleted_at
+end
+
+local function load_meter(budget, tenant, rate, period)
+  local key = 'L' .. name(budget) .. (tenant and '\001' .. tenant or '\000')
+  local slots, tickets, deleted_at = fields(pcall(read_window, get(key), end_of_slot(period)))
+  return {
+    key = key, budget = budget, tenant = tenant, rate = rate, period = period, slots = slots or {}, tickets = tickets or {},
+    deleted_at = deleted_at or 0,
+  }
+end
+
+local function meters_of(budget, tenant, rate, tenant_rate, period)
+  local meters = {}
+  if tenant_rate < 2251799813685248 then report(meters, load_meter(budget, tenant, tenant_rate, period)) end
+  if rate < 2251799813685248 then report(meters, load_meter(budget, nil, rate, period)) end
+  return meters
+end
+
+local function save_meter(meter)
+  local encoded, expiry = { '' }, 0
+  for _, slot in ipairs(meter.slots) do
+    report(encoded, pack('>I8I8I4', slot.ends, slot.units, slot.spends))
+    expiry = slot.ends
+  end
+  report(encoded, pack('>I4', #meter.tickets))
+  for _, ticket in ipairs(meter.tickets) do
+    report(encoded, pack('>I4I2c0I8I8I8', ticket.part, #ticket.kind, ticket.kind, ticket.fence, ticket.cost, ticket.due))
+    expiry = max(expiry, ticket.due + 2000)
+  end
+  if expiry > meter.deleted_at then set_timer(expiry, 'N' .. meter.key) end
+  encoded[1] = pack('>I8I2c0I4', max(expiry, meter.deleted_at), 0, '', #meter.slots)
+  put(meter.key, expiry > 0 and concat(encoded))
+end
+
+local function sum(items, field, count)
+  local total = 0
+  for at = 1, count or #items do total = total + items[at][field] end
+  return total
+end
+
+local function due_of(meter, ahead, cost)
+  local excess, due = sum(meter.slots, 'units') + cost + sum(meter.tickets, 'cost', ahead) - meter.rate, now
+  for _, slot in ipairs(meter.slots) do
+    if excess <= 0 then return due end
+    excess, due = excess - slot.units, slot.ends
+  end
+  return excess > 0 and max(due, now + 2000 / 2) or due
+end
+
+
+local function place_of(meter, own)
+  for at, ticket in ipairs(meter.tickets) do
+    if ticket.part == own.part and ticket.kind == own.kind and ticket.fence == own.fence then return at - 1 end
+  end
+  return #meter.tickets
+end
+
+local function add_units(meter, units, spends)
+  local ends, slot = end_of_slot(meter.period), meter.slots[#meter.slots]
+  if not slot or slot.ends ~= ends then
+    slot = { ends = ends, units = 0, spends = 0 }
+    report(meter.slots, slot)
+  end
+  slot.units, slot.spends = min(slot.units + units, 17592186044416), min(slot.spends + spends, 4294967295)
+end
+
+local function pace_of(meter)
+  local lines = 0
+  for _, ticket in ipairs(meter.tickets) do
+    if ticket.fence == 0 then lines = lines + 1 end
+  end
+  local share_of_rate = sum(meter.slots, 'units') / max(1, sum(meter.slots, 'spends')) / max(1, meter.rate)
+  return floor(min(share_of_rate * (meter.period * 90 * 10) * max(1, lines), 250000))
+end
+
+local function due_hold(meter, ticket, due)
+  local limit = meter.tenant and 't' .. meter.tenant or 'k' .. ticket.kind
+  local kind = meter.tenant and ticket.kind or ''
+  local expires = due + max(2000, min(floor(meter.period / 10), 10000))
+  return pack('>I4I4c0I2c0I2c0I8I8I8I8', ticket.part, #limit, limit, #kind, kind, #meter.budget, meter.budget, stamp(), due * 1000, pace_of(meter), expires)
+end
+
+local function spent(slot, due, is_of_tenant, holds)
+  return '\015' .. pack('>I8I8BI4', slot, due, is_of_tenant and 1 or 0, #holds) .. concat(holds)
+end
+
+commands[44] = function(command)
+  local budget, rates = read('>I2c0I4c0', command, 2)
+  if #rates > 0 then put_listed('$' .. budget, rates, UNREAD) else delete_listed('$' .. budget, UNREAD) end
+  return '\000'
+end
+
+local function refuse_spend(meter, ticket)
+  local place = place_of(meter, ticket)
+  if place < 64 then meter.tickets[place + 1] = ticket end
+  local held = due_hold(meter, ticket, ticket.fence == 0 and ticket.due or due_of(meter, #meter.tickets, 0))
+  save_meter(meter)
+  return spent(0, ticket.due, meter.tenant, { held })
+end
+
+commands[45] = function(command)
+  local token, budget, tenant, cost, part, kind, fence = read('>I4c0I2c0I2c0I8I4I2c0I8', command, 2)
+  local slot = record('>I8', get('O' .. token))
+  if slot then return spent(slot, 0, false, {}) end
+  local rate, tenant_rate, period = record('>I8I8I8', get('$' .. budget))
+  if not rate then return '\007' end
+  if cost > min(rate, tenant_rate) then return '\008' .. blob('') end
+  local meters, ticket = meters_of(budget, tenant, rate, tenant_rate, period), { part = part, kind = kind, fence = fence, cost = cost }
+  for _, meter in ipairs(meters) do
+    ticket.due = due_of(meter, place_of(meter, ticket), cost)
+    if ticket.due > now then return refuse_spend(meter, ticket) end
+  end
+  for _, meter in ipairs(meters) do
+    local place = place_of(meter, ticket)
+    if place < #meter.tickets then table.remove(meter.tickets, place + 1) end
+    add_units(meter, cost, 1)
+    save_meter(meter)
+  end
+  note_value(token, number(end_of_slot(period)))
+  return spent(end_of_slot(period), 0, false, {})
+end
+
+local function correct_slot(meter, ends, estimate, cost)
+  for _, slot in ipairs(meter.slots) do
+    if slot.ends == ends then
+      slot.units = min(max(0, slot.units - estimate) + cost, 17592186044416)
+      return
+    end
+  end
+  if cost > estimate then add_units(meter, cost - estimate, 0) end
+end
+
+commands[46] = function(command)
+  local token, budget, tenant, ends, estimate, cost = read('>I4c0I2c0I2c0I8I8I8', command, 2)
+  local holds, rate, tenant_rate, period = {}, record('>I8I8I8', get('$' .. budget))
+  if not rate or repeated(token) then return spent(0, 0, false, holds) end
+  for _, meter in ipairs(meters_of(budget, tenant, rate, tenant_rate, period)) do
+    correct_slot(meter, ends, estimate, cost)
+    for at, ticket in ipairs(meter.tickets) do
+      local due = ticket.fence == 0 and due_of(meter, at - 1, ticket.cost)
+      if due and due < ticket.due then
+        ticket.due = due
+        report(holds, due_hold(meter, ticket, due))
+      end
+    end
+    save_meter(meter)
+  end
+  note_value(token, '')
+  return spent(0, 0, false, holds)
+end
+--@pool/modules.lua:52
+end,
 }
 
 
@@ -4372,7 +4720,7 @@ local loader = {
 setmetatable(machine, loader)
 setmetatable(commands, loader)
 
-do local get = exports[3] local put = exports[4] local prefetch = exports[5] local cache_fetched = exports[15] local number = exports[20] local record = exports[24] local extension = exports[29] local class_by = exports[32] local flush = exports[56] local notices = exports[58] local changes = exports[59] local new_reply = exports[60] local report = exports[61] local release_freed = exports[86] local call = exports[88] local pack = exports[89] local sub = exports[91] local byte = exports[92] local concat = exports[95] local min = exports[96] local max = exports[97] local floor = exports[98] local RECORDS = exports[99] local ACCOUNTS = exports[100] local ROUTES = exports[102] local INDEX = exports[103] local HEARTBEATS = exports[104] local now = exports[105] local stamp = exports[106] local machine = exports[108] local commands = exports[109] local next_history = exports[110] -- luacheck: ignore 211
+do local get = exports[3] local put = exports[4] local prefetch = exports[5] local cache_fetched = exports[15] local number = exports[20] local record = exports[24] local extension = exports[29] local class_by = exports[32] local flush = exports[56] local notices = exports[58] local changes = exports[59] local new_reply = exports[60] local report = exports[61] local release_freed = exports[87] local call = exports[91] local pack = exports[92] local sub = exports[94] local byte = exports[95] local concat = exports[98] local min = exports[99] local max = exports[100] local floor = exports[101] local RECORDS = exports[102] local ACCOUNTS = exports[103] local ROUTES = exports[105] local INDEX = exports[106] local HEARTBEATS = exports[107] local now = exports[108] local stamp = exports[109] local machine = exports[111] local commands = exports[112] local next_history = exports[113] -- luacheck: ignore 211
 --@pool/machine.lua:3
 local function load_header(stored)
   local format, migrating, has_aliases, last, due, members, routed, woken, done, dead, timekeeper, passes, cursor =
@@ -4482,7 +4830,7 @@ function machine.apply()
   publish()
   return replies
 end
---@pool/modules.lua:64
+--@pool/modules.lua:67
 end
 --@pool/forms/script.lua:30
 return machine.apply()

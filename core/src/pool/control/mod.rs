@@ -1,5 +1,6 @@
 //! What an operator changes: limits, pauses, and the tasks that are cancelled, deleted or resumed.
 
+pub(super) mod budgets;
 pub(super) mod bulk;
 mod cascade;
 pub(super) mod limits;

@@ -30,17 +30,23 @@ impl DurableHooks for Run {
     async fn load_journal(&self, runner: &Runner) -> Result<()> {
         // A task may have signals before its first run.
         if self.task.head.starts > 1 || !self.task.is_resident() {
-            let journal = Journal::new(runner.read_journal(&self.task).await?);
+            let snapshot = runner.read_journal(&self.task).await?;
+            let has_output = snapshot.has_output;
+            let journal = Journal::new(snapshot);
             if journal.has_limits() {
                 self.hold_test_clock();
             }
             self.load_carried(&journal);
             *self.journal() = journal;
+            if has_output {
+                runner.load_output(self).await?;
+            }
         }
         Ok(())
     }
 
     async fn before_handler(self: &Arc<Self>, runner: &Arc<Runner>) -> Result<()> {
+        runner.flush_output_soon(self);
         if runner.handlers.compensates(&self.task.spec.kind) && !self.task.is_resident() {
             let is_workflow = runner.is_workflow(self);
             self.journal().is_workflow = is_workflow;
@@ -116,16 +122,23 @@ impl DurableHooks for Run {
         if !is_decided && runner.is_workflow(self) {
             outcome = Box::pin(outcome_of_workflow(self, runner, outcome)).await;
             if self.durable.divergence.get().is_some() {
-                return Conclusion { outcome, resets_failures: false };
+                return Conclusion { outcome, resets_failures: false, is_stored: false };
             }
         }
         if matches!(outcome, Outcome::Wait(..)) {
             runner.warn_of_counted_wakings(self);
+            self.note_spends_before_suspension();
         }
         if !is_decided && !matches!(outcome, Outcome::Done(_) | Outcome::Again(_) | Outcome::Unstarted) {
             runner.close_event_log(self, &outcome, has_returned).await;
         }
-        Conclusion { outcome, resets_failures: runner.resets_failures(self) }
+        let conclusion =
+            Conclusion { outcome, resets_failures: runner.resets_failures(self), is_stored: false };
+        if !is_decided && self.has_output() {
+            runner.close_output(self, conclusion).await
+        } else {
+            conclusion
+        }
     }
 
     fn tell_function(&self, change: Change) {

@@ -14,7 +14,7 @@ use ponos_pool_model::pool::keys::{self, Fields, part};
 use ponos_pool_model::pool::records::Task;
 use smol_str::SmolStr;
 
-use crate::pool::shared::checkpoints::count_of;
+use crate::pool::shared::checkpoints::{count_of, lists_output};
 use crate::pool::worker::run::Run;
 use crate::pool::worker::runner::Runner;
 
@@ -36,10 +36,13 @@ impl Runner {
     /// Brings the journal of an earlier run up to date; `None` if the logs do not tell all that has happened since.
     async fn catch_up(&self, task: &Task, start: u32, mut snapshot: Snapshot) -> Result<Option<Snapshot>> {
         let shared = &self.pool.shared;
-        let prefix = keys::parts(task).then(part::EVENTS);
-        let last_page = keys::parts(task).then(&snapshot.last_page);
-        let (pages, summary) = tokio::join!(biased; shared.entries_from(&prefix, last_page.clone()), shared.named_checkpoints(task, &[]));
-        let pages = pages?;
+        let parts = keys::parts(task);
+        let last_page = parts.clone().then(&snapshot.last_page);
+        let (pages, summary) = tokio::join!(biased; shared.entries_from(&parts, last_page.clone()), shared.named_checkpoints(task, &[]));
+        let mut pages = pages?;
+        snapshot.has_output = lists_output(task, &pages);
+        let prefix = parts.then(part::EVENTS);
+        pages.retain(|page| page.starts_with(&prefix));
         let (summary, _) = summary?;
         // Without that page, the engine has lost writes, or the task has begun again.
         let Some(new_pages) = pages.strip_prefix(&[last_page]) else { return Ok(None) };

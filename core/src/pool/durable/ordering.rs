@@ -145,6 +145,7 @@ impl Job {
 
     /// Begins a call. Returns how it has ended in an earlier run, if it has.
     pub(super) async fn open_call(&self, name: &str) -> Result<(OpenCall<'_>, Option<Delivery>)> {
+        self.run.check_alone()?;
         loop {
             // Without an event loop, a handler makes its next call only when it has taken the last outcome.
             if !self.runner.supervisor.durable.rounds.borrow().has_event_loop {

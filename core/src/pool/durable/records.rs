@@ -68,6 +68,7 @@ impl Job {
     /// Begins a call whose name must be new in this run. Returns its checkpoint, if the run knows one.
     pub(super) fn reach(&self, name: &str, kind: CheckpointKind) -> Result<Option<Stored>> {
         check_name("the name", name)?;
+        self.run.check_alone()?;
         self.note_activity();
         self.check_open()?;
         self.run.hold_test_clock();

@@ -11,6 +11,7 @@ use ponos_base::time::Instant;
 use ponos_pool_model::pool::durable::journal::Journal;
 use ponos_pool_model::pool::durable::mailbox::Envelope;
 use ponos_pool_model::pool::durable::replay::CallId;
+use ponos_pool_model::pool::output::writer::Writer;
 use ponos_pool_model::pool::task::TokenSeed;
 use smol_str::SmolStr;
 use tokio::sync::{Notify, Semaphore, oneshot, watch};
@@ -58,6 +59,36 @@ pub(crate) struct RunState {
     /// Whether the process of its handler has died, while the worker lives.
     pub(super) has_lost_process: AtomicBool,
     pub(super) names: Mutex<Names>,
+    /// To be locked after the journal.
+    output: Mutex<Writer>,
+    /// Whether a task stores the output now, or waits for the next time to do so.
+    pub(super) is_flushing_output: Mutex<bool>,
+    /// Whether a page of output was not stored. It is locked while one is on its way to the engine.
+    pub(super) has_lost_page: tokio::sync::Mutex<bool>,
+    pub(super) spends: Mutex<Spends>,
+}
+
+/// What a run has spent of budgets.
+#[derive(Default)]
+pub(super) struct Spends {
+    pub(super) count: u64,
+    /// The spends that are not settled, by their numbers.
+    pub(super) receipts: BTreeMap<u64, Receipt>,
+    /// The tries of steps that have spent something.
+    pub(super) paid_tries: Vec<CallId>,
+    /// Those that wait for a budget, or have set a hold.
+    pub(super) refused_tries: Vec<CallId>,
+    /// The budgets of the spends outside of steps that no event has.
+    pub(super) outside_steps: Vec<SmolStr>,
+    /// Whether no checkpoint has followed the last of those, so that a new run would repeat it.
+    pub(super) has_unsaved_spend: bool,
+}
+
+/// A spend that can be settled.
+pub(super) struct Receipt {
+    pub(super) budget: SmolStr,
+    pub(super) slot: u64,
+    pub(super) estimate: u64,
 }
 
 /// What a run has of a task's earlier rounds: see `again.rs`.
@@ -113,6 +144,10 @@ impl Default for WorkerState {
 impl Run {
     pub(super) fn journal(&self) -> MutexGuard<'_, Journal> {
         self.durable.journal.lock()
+    }
+
+    pub(super) fn output(&self) -> MutexGuard<'_, Writer> {
+        self.durable.output.lock()
     }
 }
 

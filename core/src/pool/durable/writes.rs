@@ -8,7 +8,8 @@ use tokio::sync::oneshot;
 
 use crate::pool::shared::fenced;
 use crate::pool::worker::job::Job;
-use crate::pool::worker::run::Control;
+use crate::pool::worker::run::{Control, Run};
+use crate::pool::worker::runner::Runner;
 use crate::step::{Companion, StepBuilder};
 
 impl Job {
@@ -35,7 +36,7 @@ impl Job {
             }
             let (applied, companion) = match companion {
                 Ok(companion) => {
-                    (runner.commit(&run, Arc::new(command), companion.as_ref()).await, companion)
+                    (runner.commit_behind_output(&run, command, companion.as_ref()).await, companion)
                 }
                 Err(error) => (Err(error), None),
             };
@@ -81,5 +82,24 @@ impl Job {
         });
         self.run.until(is_next).await;
         Ok(())
+    }
+}
+
+impl Runner {
+    /// A checkpoint makes the output and the spends before it count, so that a later run does not repeat them.
+    async fn commit_behind_output(
+        &self,
+        run: &Run,
+        command: Command,
+        companion: Option<&Companion>,
+    ) -> Result<Reply> {
+        let chunks = if run.has_output() { self.flush_output_before(run, &command).await? } else { 0 };
+        let is_checkpoint = command.record().is_some();
+        let reply = self.commit(run, Arc::new(command), companion).await?;
+        if matches!(reply, Reply::Done(()) | Reply::Stored(_)) {
+            run.output().confirm(chunks);
+            run.durable.spends.lock().has_unsaved_spend &= !is_checkpoint;
+        }
+        Ok(reply)
     }
 }

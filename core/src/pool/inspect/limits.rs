@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
+use ponos_pool_model::pool::control::hold::placeholder_limit;
 use ponos_pool_model::pool::control::limit::Limit;
 use ponos_pool_model::pool::inspect::why::LimitStatus;
 use ponos_pool_model::pool::keys;
@@ -55,7 +56,10 @@ impl Pool {
             }
             let (_pass, pause) = (self.shared.enter()?, keys::pause(""));
             self.shared.catch_up().await?;
-            let name = |(row, _): (Bytes, Bytes)| Whose::of_key(row.strip_prefix(&pause[..]).unwrap_or(&row));
+            let placeholder = placeholder_limit();
+            let name = |(key, row): (Bytes, Bytes)| {
+                Whose::of_key(key.strip_prefix(&pause[..]).unwrap_or(&key)).filter(|_| row != placeholder)
+            };
             let names: BTreeSet<Whose> =
                 self.shared.table(Table::Limits).await?.into_iter().filter_map(name).collect();
             let context = self.shared.read_limits(names.iter().map(Whose::key).collect()).await?;

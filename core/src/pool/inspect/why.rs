@@ -86,7 +86,10 @@ impl Shared {
             context.divergence =
                 divergence.map(|failure| String::from_utf8_lossy(&failure.error).into_owned());
         }
-        if task.head.state == State::Waiting {
+        if task.head.state == State::Running && task.head.has_parts {
+            let wait = self.get(&[keys::parts(task).then(part::BUDGET_WAIT)]).await?.pop().flatten();
+            context.budget_wait = wait.and_then(Wire::decode);
+        } else if task.head.state == State::Waiting {
             let snapshot = self.snapshot(task).await?;
             let all =
                 snapshot.checkpoints.iter().map(|(name, stored)| (name.clone(), stored.checkpoint.clone()));

@@ -2,6 +2,7 @@
 
 pub(super) mod batch;
 pub(super) mod enqueue;
+pub(super) mod output;
 pub(super) mod requests;
 pub(super) mod schedule;
 mod statements;

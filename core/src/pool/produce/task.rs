@@ -190,7 +190,7 @@ fn not_open() -> Error {
 impl Handle<Shared> {
     /// Calls `look` now and whenever a task changes, until it finds something. A notice may be lost, so it is also called after an
     /// eighth of the time that the caller has waited.
-    async fn wait<T, F: Future<Output = Result<Option<T>>>>(
+    pub(super) async fn wait<T, F: Future<Output = Result<Option<T>>>>(
         &self,
         id: &TaskId,
         look: impl Fn() -> F,

@@ -23,6 +23,11 @@ pub(crate) fn count_of(checkpoints: &BTreeMap<SmolStr, Stored>) -> usize {
     checkpoints.values().filter(|stored| stored.checkpoint.order > 0).count()
 }
 
+/// Whether these entries of a task show that it has output or published values.
+pub(crate) fn lists_output(task: &records::Task, entries: &[Key]) -> bool {
+    entries.last().is_some_and(|last| *last >= keys::parts(task).then(part::OUTPUT_GENERATION))
+}
+
 impl Shared {
     /// The checkpoints and the events of a task.
     #[boxed]
@@ -36,7 +41,8 @@ impl Shared {
         let checkpoints = checkpoints.into_iter().collect();
         // A signal has come behind the list of names, and its notice follows.
         let updates = if count_of(&checkpoints) < summary.count as usize { 0 } else { summary.updates };
-        Ok(Snapshot { updates, checkpoints, events: events?, last_page: Key::new() })
+        let has_output = lists_output(task, &entries);
+        Ok(Snapshot { updates, checkpoints, events: events?, last_page: Key::new(), has_output })
     }
 
     pub(crate) async fn read_events(&self, pages: &[Key]) -> Result<Vec<Event>> {
@@ -60,10 +66,9 @@ impl Shared {
         self.listed_checkpoints(task, &self.checkpoint_entries(task).await?).await
     }
 
-    /// The entries of a task's checkpoints and events.
+    /// The entries of a task's checkpoints and events, and of the parts behind those.
     pub(super) async fn checkpoint_entries(&self, task: &records::Task) -> Result<Vec<Key>> {
-        self.entries_from(&keys::parts(task).then(part::TRANSIENT), keys::parts(task).then(part::CHECKPOINT))
-            .await
+        self.entries_from(&keys::parts(task), keys::parts(task).then(part::CHECKPOINT)).await
     }
 
     /// The checkpoints among these entries, oldest first.

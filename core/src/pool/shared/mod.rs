@@ -7,6 +7,7 @@ mod limits;
 pub(super) mod location;
 pub(super) mod members;
 pub(super) mod meters;
+mod output;
 pub(super) mod parents;
 pub(super) mod patience;
 pub(super) mod reads;

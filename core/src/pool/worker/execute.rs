@@ -13,7 +13,7 @@ use ponos_base::time::settable::Busy;
 use ponos_handler::{Admission, Host, Permit, first_line};
 use ponos_model::error::{ErrorKind, Result};
 use ponos_model::handler::call::{CancelLevel, Interrupt, PATIENCE, Stage, Terms};
-use ponos_pool_model::pool::command::{Claim, Claimed, End};
+use ponos_pool_model::pool::command::{Claim, Claimed, End, Ending};
 use ponos_pool_model::pool::machine::resident_pause;
 use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::task::{Options, Outcome, shadow};
@@ -77,11 +77,13 @@ impl Runner {
         }
         let options = options.or(&self.handlers.defaults_of(&task.spec.kind));
         let time_limit = options.time_limit.map(Duration::from_millis);
-        let permit = self.runtime.admit_under(
-            &self.lease,
-            Terms { is_unlimited: task.is_resident(), is_cooperative: false, time_limit },
-        );
-        let run = Arc::new(Run::new(self.index, task, options, body, payload, permit.call.clone()));
+        let gatherer = self.crew.gatherer.as_ref();
+        let is_unlimited = task.is_resident() || gatherer.is_some();
+        let permit =
+            self.runtime.admit_under(&self.lease, Terms { is_unlimited, is_cooperative: false, time_limit });
+        let together = gatherer.map(|gatherer| gatherer.place()).unwrap_or_default();
+        let position = self.crew.first + self.index;
+        let run = Arc::new(Run::new(position, task, options, body, payload, permit.call.clone(), together));
         state.runs.insert((run.task.id.clone(), run.task.head.fence), run.clone());
         // A test of a time limit wants the clock to pass its slow handler, and a resident never returns.
         let is_passed_soon = time_limit.is_some() || run.task.is_resident();
@@ -112,6 +114,7 @@ impl Runner {
                 }
             }
         };
+        run.leave_place();
         if matches!(ended, None | Some(Err(Interrupt::Suspended))) {
             Box::pin(self.until_unwound(&run)).await;
         }
@@ -126,7 +129,8 @@ impl Runner {
             lingers = self.runtime.host == Host::Foreign && run.call.status().stage == Stage::Running;
             last_end = Some(if lingers { Box::pin(self.cast_shadow(&run, end)).await } else { end });
         }
-        let state = &mut *self.state.lock();
+        let mut locked = self.state.lock();
+        let state = &mut *locked;
         state.runs.remove(&(run.task.id.clone(), fence));
         if let Some(has_succeeded) = verdict {
             state.observations.record(&run.task, has_succeeded, self.pool.shared.engine.now());
@@ -139,6 +143,10 @@ impl Runner {
                 state.must_sync |= !state.is_listed_idle || run.task.head.crashes > 0;
                 self.wake_scheduler();
             }
+        }
+        drop(locked);
+        if self.crew.gatherer.is_none() {
+            self.supervisor.offer_capacity();
         }
         run.busy.get().inspect(|busy| busy.rest(None));
     }
@@ -160,7 +168,7 @@ impl Runner {
 
     /// Ends the writes of a run. Returns its end, and whether it counts as a success or a failure.
     async fn end_of(&self, run: &Run, ended: Result<Outcome, Interrupt>) -> (End, Option<bool>) {
-        let Conclusion { outcome, resets_failures } = run.conclude(self, ended).await;
+        let Conclusion { outcome, resets_failures, is_stored } = run.conclude(self, ended).await;
         let mut decided = None;
         let mut children = Vec::new();
         run.control.send_modify(|control| {
@@ -181,11 +189,22 @@ impl Runner {
             task.to_mut().head.failures = 0;
         }
         let mut options = Cow::Borrowed(&run.options);
-        if let Some(pause) = run.control.borrow().retry_pause {
+        let control = run.control.borrow();
+        if control.shares_failure || control.retry_pause.is_some() {
             options.to_mut().retries = Some(u32::MAX);
+        }
+        if let Some(pause) = control.retry_pause {
             options.to_mut().backoff = Some((pause, pause));
         }
-        (task.end(&options, outcome, now, chance), verdict)
+        let end = match outcome {
+            // This changes nothing, unless the engine has lost the stored end.
+            _ if is_stored => task.end(&options, Outcome::Postponed(0), now, 0),
+            Outcome::Postponed(0) if control.keeps_turn => {
+                End { ending: Ending::Held, ..task.end(&options, outcome, now, 0) }
+            }
+            _ => task.end(&options, outcome, now, chance),
+        };
+        (end, verdict)
     }
 
     /// Queues an end for the next sync: that of a task, or of its shadow.
@@ -215,11 +234,10 @@ impl Runner {
         if run.before_handler(self).await.is_err() {
             return Outcome::Unstarted;
         }
-        let call = |SharedRun(own)| run.observe(self.handlers.call(Job::new(self.clone(), own)));
         let handler = async {
-            match self.runtime.host {
-                Host::Rust => self.in_handler(run, run.call.run(SharedRun(run.clone()), call)).await,
-                Host::Foreign => run.host().await,
+            match &self.crew.gatherer {
+                Some(gatherer) => Box::pin(self.run_together(gatherer, run)).await,
+                None => self.call_handler(run).await,
             }
         };
         let mail =
@@ -240,6 +258,14 @@ impl Runner {
         match run.outcome_of_handler(self, ended).await {
             done @ Outcome::Done(_) if run.task.is_resident() => run.outcome_of_return(self, done),
             outcome => outcome,
+        }
+    }
+
+    pub(super) async fn call_handler(self: &Arc<Self>, run: &Arc<Run>) -> Result<Done, String> {
+        let call = |SharedRun(own)| run.observe(self.handlers.call(Job::new(self.clone(), own)));
+        match self.runtime.host {
+            Host::Rust => self.in_handler(run, run.call.run(SharedRun(run.clone()), call)).await,
+            Host::Foreign => run.host().await,
         }
     }
 
@@ -327,11 +353,15 @@ fn time_out(run: &Run) -> Outcome {
 impl Run {
     /// Has the language run its handler.
     pub(super) async fn host(self: &Arc<Self>) -> Result<Done, String> {
-        let end = self.call.host(SharedRun(self.clone())).await;
+        self.with_meaning(self.call.host(SharedRun(self.clone())).await.map(Done::Result))
+    }
+
+    /// The end of its handler, or what the handler has said that this means.
+    pub(super) fn with_meaning(&self, end: Result<Done, String>) -> Result<Done, String> {
         match self.control.borrow().meaning.clone() {
             // A handler may give up and then fail, so that its error is logged.
             Some(Done::GiveUp(reason)) => Ok(Done::GiveUp(reason)),
-            meaning => end.map(|result| meaning.unwrap_or(Done::Result(result))),
+            meaning => end.map(|done| meaning.unwrap_or(done)),
         }
     }
 }

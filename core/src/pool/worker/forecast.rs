@@ -33,8 +33,7 @@ impl Job {
     #[must_use]
     pub fn is_last_attempt(&self) -> bool {
         let control = self.run.control.borrow();
-        let has_retries =
-            self.run.task.head.failures < self.run.options.retry().limit || self.run.task.is_resident();
+        let has_retries = self.run.has_retries() || control.shares_failure;
         matches!(control.meaning, Some(Done::GiveUp(_))) || !(has_retries || control.retry_pause.is_some())
     }
 

@@ -106,6 +106,41 @@ impl Handlers {
         self
     }
 
+    /// Adds a handler that gets many tasks of a kind in one call: see [`KindOptions::together()`]. It returns an end for each, in their order.
+    ///
+    /// If the whole call fails, each task has failed once. Their retries share smaller calls and the last is alone, so only a bad task is
+    /// given up. Middleware runs once for a call, with the job of its first task. Such jobs refuse durable calls.
+    ///
+    /// ```
+    /// use ponos::pool::{Handlers, Job, KindOptions};
+    /// let shout = async |jobs: Vec<Job>| {
+    ///     let each = |job: &Job| std::str::from_utf8(job.payload()).map(str::to_uppercase);
+    ///     Ok::<_, std::str::Utf8Error>(jobs.iter().map(each).collect())
+    /// };
+    /// let handlers = Handlers::new().on_many("shout", shout).defaults("shout", KindOptions::default().together(100));
+    /// ```
+    #[must_use]
+    pub fn on_many<H, F, R, E>(self, kind: &str, handler: H) -> Self
+    where
+        H: Fn(Vec<Job>) -> F + Send + Sync + 'static,
+        F: Future<Output = Result<Vec<Result<R, E>>, E>> + Send + 'static,
+        R: Into<Done> + 'static,
+        E: Display + 'static,
+    {
+        self.on(kind, move |call: Job| {
+            let jobs = call.gathered();
+            // All its tasks may have been cancelled just now.
+            let ending = (!jobs.is_empty()).then(|| handler(jobs));
+            async move {
+                let Some(ending) = ending else { return call.end_gathered(Vec::new()) };
+                let ends = ending.await.map_err(|error| error.to_string())?.into_iter();
+                call.end_gathered(
+                    ends.map(|end| end.map(Into::into).map_err(|error| error.to_string())).collect(),
+                )
+            }
+        })
+    }
+
     /// Sets the defaults for the tasks of a kind. They apply whichever program adds the task, unless it gives its own.
     #[must_use]
     pub fn defaults(mut self, kind: &str, options: KindOptions) -> Self {
@@ -137,6 +172,25 @@ impl Handlers {
     pub(crate) fn hosted(mut self, kind: &str, versions: RangeInclusive<u32>) -> Self {
         self.kinds.insert(kind.to_owned(), Handler { versions: versions.into_inner(), call: None });
         self
+    }
+
+    /// The handlers of the kinds whose tasks run alone, if there are any, and then those of each other kind.
+    pub(super) fn by_crew(mut self) -> Vec<Self> {
+        let gathered: Vec<_> =
+            self.defaults.extract_if(.., |_, options| options.together.is_some()).collect();
+        let mut crews = Vec::new();
+        for (kind, options) in gathered {
+            let kinds = self.kinds.remove_entry(&kind).into_iter().collect();
+            crews.push(Self {
+                kinds,
+                defaults: [(kind, options)].into(),
+                middleware: self.middleware.clone(),
+            });
+        }
+        if !self.kinds.is_empty() {
+            crews.insert(0, self);
+        }
+        crews
     }
 
     pub(super) fn served(&self) -> Vec<Served> {

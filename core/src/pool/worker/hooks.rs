@@ -32,6 +32,8 @@ pub(crate) struct Conclusion {
     pub(crate) outcome: Outcome,
     /// Whether the task has made progress, and so gets all its retries again.
     pub(crate) resets_failures: bool,
+    /// Whether the engine has this outcome already.
+    pub(crate) is_stored: bool,
 }
 
 /// The first six are called in this order.

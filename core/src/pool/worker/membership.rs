@@ -78,7 +78,7 @@ impl Runner {
     }
 
     async fn new_id(&self, member: &Member) -> Result<WorkerId> {
-        if let Some(sharing) = &self.supervisor.sharing {
+        if let Some(sharing) = &self.crew.sharing {
             return Ok(sharing.next_id(self.state.lock().session.me));
         }
         let shared = &self.pool.shared;
@@ -106,7 +106,7 @@ impl Runner {
             }
             tracing::warn!(
                 pool = self.pool.name(),
-                part = self.supervisor.sharing.as_ref().map(|_| self.index),
+                part = self.crew.sharing.as_ref().map(|_| self.index),
                 running = self.running(),
                 "the worker cannot renew its lease: it stops its handlers, and starts no tasks until the store takes writes"
             );

@@ -7,6 +7,7 @@ mod decline;
 pub(super) mod done;
 pub(super) mod execute;
 mod forecast;
+mod gather;
 mod handlers;
 pub(super) mod hooks;
 pub(super) mod job;

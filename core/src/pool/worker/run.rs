@@ -12,13 +12,14 @@ use ponos_pool_model::pool::task::{Options, Outcome};
 use tokio::sync::watch;
 
 use super::done::Done;
+use super::gather::Together;
 use super::hooks::{Change, DurableHooks, ResidentHooks};
 use super::step_observer::StepObserver;
 
 /// A run of a task on this worker.
 pub(crate) struct Run {
-    /// The number of its part of the pool.
-    pub(crate) part: usize,
+    /// The position of its runner among those of the worker.
+    pub(crate) runner: usize,
     pub(crate) task: Task,
     pub(crate) options: Options,
     /// Its own options and its payload, as they are stored.
@@ -30,6 +31,7 @@ pub(crate) struct Run {
     pub(super) busy: OnceLock<Busy>,
     pub(crate) durable: <Self as DurableHooks>::RunState,
     pub(crate) control: watch::Sender<Control>,
+    pub(super) together: Together,
 }
 
 /// A run, as the runtime holds it.
@@ -54,6 +56,10 @@ pub(crate) struct Control {
     pub(crate) is_postponed: bool,
     /// After how many milliseconds its handler wants a failure retried, whatever the options say.
     pub(crate) retry_pause: Option<u64>,
+    /// Whether a failure may be the fault of another task of its call, and so must not be its last.
+    pub(super) shares_failure: bool,
+    /// Whether a budget or a hold has sent it back to its queue, so that its tenant keeps its turn.
+    pub(crate) keeps_turn: bool,
     pub(crate) step_observer: Option<StepObserver>,
     /// Why this worker cannot run the task, if its handler has said so.
     pub(crate) declined: Option<String>,
@@ -76,15 +82,17 @@ pub(crate) struct Control {
 
 impl Run {
     pub(super) fn new(
-        part: usize,
+        runner: usize,
         task: Task,
         options: Options,
         body: Bytes,
         payload: Bytes,
         call: Call<SharedRun>,
+        together: Together,
     ) -> Self {
         Self {
-            part,
+            runner,
+            together,
             task,
             options,
             body,
@@ -95,6 +103,24 @@ impl Run {
             durable: Default::default(),
             control: watch::Sender::default(),
         }
+    }
+
+    /// The run of a call that has this task first.
+    pub(super) fn for_call(&self, call: Call<SharedRun>, together: Together) -> Self {
+        Self::new(
+            self.runner,
+            self.task.clone(),
+            self.options.clone(),
+            self.body.clone(),
+            self.payload.clone(),
+            call,
+            together,
+        )
+    }
+
+    /// Whether its options allow another attempt after a failure of this one.
+    pub(crate) fn has_retries(&self) -> bool {
+        self.task.head.failures < self.options.retry().limit || self.task.is_resident()
     }
 
     /// How many clones of its job the program has.

@@ -3,6 +3,7 @@
 //! Two loops share the state: [`scheduler`](super::scheduler) claims and ends tasks, [`membership`](super::membership) keeps the
 //! lease. Each claimed task has a [`Run`]. What a worker holds of waiting tasks is bounded.
 
+mod crew;
 mod sharing;
 pub(super) mod supervisor;
 mod weighing;
@@ -28,6 +29,7 @@ use ponos_pool_model::pool::{NEVER, TaskId};
 use smol_str::SmolStr;
 use tokio::sync::{Notify, watch};
 
+use self::crew::Crew;
 use self::sharing::Share;
 use self::supervisor::{Supervisor, UNFETCHED};
 use super::Handlers;
@@ -44,6 +46,7 @@ const STANDBY: Duration = Duration::from_millis(25);
 /// A worker in its pool, or in one part of that.
 pub(crate) struct Runner {
     pub(crate) supervisor: Arc<Supervisor>,
+    pub(super) crew: Arc<Crew>,
     /// The number of its part.
     pub(crate) index: usize,
     pub(crate) pool: Pool,
@@ -146,30 +149,30 @@ impl Drop for Ending {
 }
 
 impl Runner {
-    pub(super) async fn new(
+    async fn new(
         supervisor: &Arc<Supervisor>,
+        crew: &Arc<Crew>,
         index: usize,
         pool: Pool,
-        handlers: Arc<Handlers>,
         options: WorkOptions,
     ) -> Result<Arc<Self>> {
         let shared = pool.shared.clone();
         let subscriber = Arc::new(Subscriber::default());
         let listener: Weak<dyn PoolListener> = Arc::<Subscriber>::downgrade(&subscriber);
-        let (link, lease) = if supervisor.sharing.is_some() {
-            (
-                shared.engine.unchecked_pool(shared.id.clone(), listener).await?,
-                Lease::new(Some(shared.options.lease)),
-            )
+        let link = if crew.sharing.is_some() {
+            shared.engine.unchecked_pool(shared.id.clone(), listener).await?
         } else {
-            (
-                shared.read(|| shared.engine.pool(shared.id.clone(), listener.clone())).await?,
-                supervisor.runtime.lease.clone(),
-            )
+            shared.read(|| shared.engine.pool(shared.id.clone(), listener.clone())).await?
         };
+        let lease = match supervisor.has_several_runners() {
+            true => Lease::new(Some(shared.options.lease)),
+            false => supervisor.runtime.lease.clone(),
+        };
+        let handlers = crew.handlers.clone();
         let kinds = handlers.kinds.keys();
         let runner = Arc::new(Self {
             supervisor: supervisor.clone(),
+            crew: crew.clone(),
             index,
             pool,
             lease,
@@ -211,7 +214,7 @@ impl Runner {
         tokio::select! {
             biased;
             never = self.keep_lease() => match never {},
-            never = self.runtime.follow_lease(&self.lease), if self.supervisor.sharing.is_some() => match never {},
+            never = self.runtime.follow_lease(&self.lease), if self.supervisor.has_several_runners() => match never {},
             never = self.follow_pushes() => match never {},
             () = self.follow_quarantine() => {}
             () = self.work() => drop(self.last_duties.write().await),
@@ -280,7 +283,7 @@ impl Runner {
 
     /// To be called when it has got more capacity.
     pub(super) fn sync_unless_idle(&self) {
-        if self.supervisor.sharing.is_some() {
+        if self.crew.sharing.is_some() {
             return self.pass_capacity_on();
         }
         let is_listed_idle = self.state.lock().is_listed_idle;

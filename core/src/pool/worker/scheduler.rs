@@ -181,7 +181,7 @@ impl Runner {
     /// Acts on a due timer. In a pool with parts, a limit keeps timers due all the time. So there only the timekeeper syncs at once, and
     /// the other workers first read the header to see whether it is late.
     fn follow_timer(self: &Arc<Self>, state: &mut State) {
-        if self.supervisor.sharing.is_none() || state.session.last.keeps_time {
+        if self.crew.sharing.is_none() || state.session.last.keeps_time {
             state.must_sync = true;
         } else {
             state.due = NEVER;
@@ -346,7 +346,7 @@ impl Runner {
                 state.is_listed_idle = synced.claimed.len() < capacity as usize;
                 let starts = synced.claimed.len();
                 // If the reply was slow or lost, other parts may have got its capacity.
-                if self.supervisor.sharing.is_some() {
+                if self.crew.sharing.is_some() {
                     self.refuse_beyond_capacity(state, &mut synced.claimed);
                 }
                 self.accept(state, number, synced);
@@ -400,6 +400,12 @@ impl Runner {
         session.gathers_until =
             (is_batch && self.prefers_large_batches()).then(|| time::now() + END_BATCH_WAIT);
         let routed = session.last.routed;
+        if let Some(gatherer) = &self.crew.gatherer {
+            // Its capacity may have grown while this sync was under way.
+            state.must_sync |=
+                self.crew.sharing.is_none() && !state.is_listed_idle && self.capacity(state) > 0;
+            gatherer.progress.notify_waiters();
+        }
         self.do_chores(state, &mut synced, routed);
         let before = std::mem::replace(&mut state.session.last, synced);
         let last = &state.session.last;

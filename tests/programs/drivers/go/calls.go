@@ -32,6 +32,8 @@ var functions = map[string]any{
 	"compensates bool":      ponos.Compensates,
 	"on_dead String":        ponos.OnDead,
 	"exact_replay bool":     ponos.ExactReplay,
+	"together usize":        ponos.Together,
+	"gather Duration":       ponos.Gather,
 	"filter key":            ponos.Exactly,
 	"filter prefix":         ponos.Prefix,
 	"part": func(l *ponos.Limiter, key string, cost int) ponos.Take {

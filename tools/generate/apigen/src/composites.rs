@@ -47,6 +47,12 @@ const METHODS: &[Composite] = &[
         docs: "Yields the progress that its handler reports, until the task has ended: see `next_progress`.",
     },
     Composite {
+        name: "watch_output",
+        docs: "Yields the output of the task behind a cursor, or from the start, until the task has ended. At an item with `is_discard`, \
+        drop the chunks from its `index` on.\n\n\
+        *Errors*: as `next_output`.",
+    },
+    Composite {
         name: "execute_reconciled",
         docs: "Runs a command as `execute` does, and returns what a function makes of the results. The function gets at least one.\n\n\
         *Errors*: those of `execute`, and of the function. *Consistency*: as `execute`. *Cost*: as `execute`.",

@@ -38,6 +38,7 @@ const KNOWN: &[&str] = &[
     "Mode",
     "Moves",
     "Ordering",
+    "Origin",
     "Overlap",
     "Part",
     "Payloads",

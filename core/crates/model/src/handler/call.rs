@@ -338,12 +338,17 @@ impl<T> Calls<T> {
     pub fn start_next(&mut self) -> Option<CallId> {
         let id = self.next()?;
         self.queue.remove(&id);
-        self.started += usize::from(!self.calls[&id].terms.is_unlimited);
+        self.start(id);
+        Some(id)
+    }
+
+    /// Starts a call that is not in the queue, because the handler of another one works on it.
+    pub fn start(&mut self, id: CallId) {
+        self.started += usize::from(self.calls.get(&id).is_some_and(|call| !call.terms.is_unlimited));
         self.change(id, |call, now| {
             call.status.stage = Stage::Running;
             call.status.deadline = call.terms.time_limit.map(|limit| after(now, limit));
         });
-        Some(id)
     }
 
     /// Interrupts the calls of the queue. Returns whether there were any.

@@ -6,6 +6,8 @@ use bytes::Bytes;
 use smol_str::SmolStr;
 
 use super::checkpoint::Stored;
+use super::control::budget::{DueHold, Spender};
+use super::control::hold::TimedHold;
 use super::records::{Account, Inbox, Member, Settings, State};
 use super::retention::Retention;
 use super::store::Table;
@@ -102,6 +104,16 @@ tagged! {
         Grant(Grant) = 41,
         /// Applies a write of a run, unless the engine has lost something that the run knows.
         Guarded(Guarded) = 42,
+        /// A handler stores a page of its output.
+        Append(Append) = 43,
+        /// Sets the encoded [`Rates`](super::control::budget::Rates) of a budget; empty ones remove it.
+        Budget((SmolStr, Bytes)) = 44,
+        /// Takes units from a budget, if they fit. [`Reply::Limited`] says that they never will.
+        Spend(Spend) = 45,
+        /// Replaces the estimate of a spend with its true cost.
+        Settle(Settle) = 46,
+        /// Holds the tasks of the limit with this name.
+        Hold((Bytes, TimedHold)) = 47,
     }
 }
 
@@ -119,6 +131,16 @@ impl Guarded {
 }
 
 impl Command {
+    /// The checkpoint that it stores for a run.
+    #[must_use]
+    pub fn record(&self) -> Option<&Record> {
+        match self {
+            Self::Record(record) => Some(record),
+            Self::Call(call) | Self::CallDetached(call) => Some(&call.record),
+            _ => None,
+        }
+    }
+
     /// Whether it is the pool's own work. The others are calls of users that add or change tasks.
     #[must_use]
     pub const fn is_routine(&self) -> bool {
@@ -144,6 +166,7 @@ impl Command {
             Self::Sync(sync) => sync.ends.iter().map(|end| end.value.len()).sum(),
             Self::End(end) | Self::Complete(end) => end.value.len(),
             Self::Write(write) => write.value.len(),
+            Self::Append(append) => append.page.len() + append.published.len(),
             Self::Guarded(guarded) => guarded.command.len(),
             Self::Record(record) => record.new.value.len(),
             Self::Signal(signal) | Self::Notify(Notify { signal, .. }) => signal.value.len(),
@@ -173,7 +196,9 @@ impl Command {
             | Self::Delete(_)
             | Self::Call(_)
             | Self::CallDetached(_)
-            | Self::Reattach(_) => 12,
+            | Self::Reattach(_)
+            | Self::Spend(_)
+            | Self::Settle(_) => 12,
             Self::Guarded(guarded) => 1 + guarded.inner().map_or(0, |inner| inner.cost()),
             _ => 4,
         }
@@ -220,9 +245,11 @@ pub enum Ending {
     Again,
     /// The handler has dealt with a cancel or an expiry, which now ends the task.
     Compensated,
+    /// The task goes back to its queue because of a budget or a hold, and its tenant gets its turn back.
+    Held,
 }
 
-codes!(Ending { Requeue, Unstarted, Done, Discard, GiveUp, Open, Wait, Again, Compensated });
+codes!(Ending { Requeue, Unstarted, Done, Discard, GiveUp, Open, Wait, Again, Compensated, Held });
 
 /// What becomes of a new task whose unique name is taken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
@@ -423,6 +450,62 @@ structs! {
         pub part: Bytes,
         /// Its value.
         pub value: Bytes,
+    }
+
+    /// See [`Command::Append`], and [`output`](super::output).
+    pub struct Append {
+        /// The run.
+        pub claim: Claim,
+        /// The generation of the page. A new one deletes the pages of the last.
+        pub generation: u32,
+        /// The number of the page.
+        pub number: u32,
+        /// The encoded page.
+        pub page: Bytes,
+        /// All published values of the task, encoded; empty to keep the stored ones.
+        pub published: Bytes,
+    }
+
+    /// See [`Command::Spend`].
+    pub struct Spend {
+        /// Recognises a repeat.
+        pub token: Bytes,
+        /// The name of the budget.
+        pub budget: SmolStr,
+        /// The tenant of the task.
+        pub tenant: SmolStr,
+        /// The estimate.
+        pub cost: u64,
+        /// Who waits if it does not fit.
+        pub spender: Spender,
+    }
+
+    /// See [`Command::Settle`].
+    pub struct Settle {
+        /// Recognises a repeat.
+        pub token: Bytes,
+        /// The name of the budget.
+        pub budget: SmolStr,
+        /// The tenant of the task.
+        pub tenant: SmolStr,
+        /// See [`Spent::slot`].
+        pub slot: u64,
+        /// What was spent.
+        pub estimate: u64,
+        /// The true cost.
+        pub cost: u64,
+    }
+
+    /// The reply to a [`Spend`] or a [`Settle`].
+    pub struct Spent {
+        /// The end of the slot that counts the spend; 0 if it was refused.
+        pub slot: u64,
+        /// When a refused spend will fit.
+        pub due: u64,
+        /// Whether the rate of its tenant has refused it.
+        pub is_of_tenant: bool,
+        /// The holds that begin, or end earlier.
+        pub holds: Vec<DueHold>,
     }
 
     /// See [`Command::Resume`].
@@ -665,6 +748,8 @@ tagged! {
         OldRelease(()) = 13,
         /// The reply to a sync that has crossed [pushes](super::worker::offer). The machine itself never sends this.
         Pushed(Box<Pushed>) = 14,
+        /// See [`Command::Spend`].
+        Spent(Spent) = 15,
     }
 }
 
@@ -679,7 +764,7 @@ tagged! {
         Members(()) = 3,
         /// To all workers: a timer is due at this time, earlier than before.
         Due(u64) = 4,
-        /// To callers that wait: a task has ended, or reported progress.
+        /// To callers that wait: a task has ended, or has new progress or output.
         Changed(TaskId) = 5,
         /// To one worker, in place of a wake-up. The machine itself never sends this.
         Pushed(Box<Pushed>) = 6,

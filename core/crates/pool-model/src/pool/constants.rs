@@ -82,6 +82,27 @@ constants! {
     /// The size of its pace, with that byte.
     PACE_FIELD_BYTES: u32 = 11;
 
+    /// Into how many slots the period of a budget is divided.
+    BUDGET_SLOTS: u64 = 60;
+    /// For how long a spend counts beyond its period, at least.
+    MIN_BUDGET_MARGIN_MS: u64 = 50;
+    /// How many spenders have a place in the line for a budget. The others come last.
+    MAX_BUDGET_TICKETS: usize = 64;
+    /// For how long the units of a ticket are reserved once they are free.
+    TICKET_GRACE_MS: u64 = 2_000;
+    /// After a budget's hold, tasks start one by one for its period divided by this, within the next two bounds.
+    PACED_SHARE_OF_PERIOD: u64 = 10;
+    /// The shortest such time.
+    MIN_PACED_MS: u64 = 2_000;
+    /// The longest.
+    MAX_PACED_MS: u64 = 10_000;
+    /// The pause between those starts, in per cent of the time that the budget needs for an average spend.
+    PACE_PERCENT: u64 = 90;
+    /// The longest such pause.
+    MAX_PACE_MICROS: u64 = 250_000;
+    /// A start that is late by up to this time does not delay the next one.
+    PACE_SLACK_MICROS: u64 = 50_000;
+
     // Only the script has these. They change its speed, and not its results.
 
     /// The most tasks that the fast path adds in one call.

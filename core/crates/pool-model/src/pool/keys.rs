@@ -148,6 +148,16 @@ named! {
     ledger = letter::LEDGER;
     /// The record with the [`Demand`](super::parts::grant::Demand) of the limit with this name.
     demand = letter::DEMAND;
+    /// The record, and the entry, with the [`Rates`](super::control::budget::Rates) of a budget.
+    budget = letter::BUDGET;
+    /// The row of the limits, and the entry, with each [`TimedHold`](super::control::hold::TimedHold) of the limit with this name.
+    timed_holds = letter::TIMED_HOLDS;
+}
+
+/// The record with the [`Window`](super::control::budget::Window) of a budget: for one tenant, or for all.
+#[must_use]
+pub fn window(budget: &str, tenant: Option<&str>) -> Key {
+    key(letter::WINDOW).name(budget).then([u8::from(tenant.is_some())]).then(tenant.unwrap_or_default())
 }
 
 /// The record of the [`Archived`](super::inspect::archive::Archived) task that has ended at this stamp.
@@ -342,7 +352,13 @@ pub fn name_and_tenant(entry: &[u8]) -> Option<(SmolStr, SmolStr)> {
 /// The prefix of all parts of a task. A part is a record and an entry with the same key.
 #[must_use]
 pub fn parts(task: &Task) -> Key {
-    key(letter::PARTS).number(task.head.order).name(&*task.id)
+    parts_at(task.head.order, &task.id)
+}
+
+/// The same for the task with this order and id.
+#[must_use]
+pub fn parts_at(order: u64, id: &str) -> Key {
+    key(letter::PARTS).number(order).name(id)
 }
 
 /// The part with the value of the signal that asks a task to compensate.
@@ -365,6 +381,12 @@ pub mod part {
     pub const LOG: &[u8] = b"l";
     /// The [`DeadLetter`](crate::pool::produce::origin::DeadLetter) for which the task was added.
     pub const DEAD_LETTER: &[u8] = b"o";
+    /// With a generation and a number: a [page](crate::pool::output::Page) of the output.
+    pub const OUTPUT_PAGE: &[u8] = b"p";
+    /// The generation of those pages. This part and the next sort behind the checkpoints, so a run finds them in the same listing.
+    pub const OUTPUT_GENERATION: &[u8] = b"u";
+    /// The [published values](crate::pool::output::Published).
+    pub const PUBLISHED: &[u8] = b"v";
     /// What the following ones begin with.
     pub const TRANSIENT: &[u8] = b"t";
     /// With a name: the order and the id of the child that this checkpoint has added, until that ends.
@@ -391,6 +413,8 @@ pub mod part {
     pub const MAILBOX: &[u8] = b"tb";
     /// The fence of a run that is about to end its task, and takes no more messages.
     pub const CLOSED: &[u8] = b"tf";
+    /// The last [`BudgetWait`](crate::pool::inspect::why::BudgetWait).
+    pub const BUDGET_WAIT: &[u8] = b"th";
     /// The workers that could not read the task.
     pub const DECLINED: &[u8] = b"td";
     /// There once the task has started a child with its own key. It then gives up that key while it waits.
@@ -425,7 +449,7 @@ pub enum Timer {
     Garbage = b'G',
     /// A limit may allow a start again.
     Limit = b'L',
-    /// A unique name is free again.
+    /// A unique name is free again, or the window of a budget is empty.
     Name = b'N',
     /// A child that its parent no longer waits for is cancelled.
     Orphan = b'O',

@@ -14,6 +14,7 @@ mod dead_letters;
 mod durable;
 mod ends;
 mod import;
+mod output;
 mod parts;
 mod produce;
 mod residents;
@@ -21,6 +22,8 @@ mod retention;
 mod states;
 mod timers;
 mod worker;
+
+use std::cell::Cell;
 
 use bytes::Bytes;
 
@@ -102,6 +105,7 @@ fn step<T>(
         touched: Vec::new(),
         freed: Vec::new(),
         reserved: Vec::new(),
+        may_have_holds: Cell::new(None),
         effort: EFFORT_PER_STEP,
         synced: Synced::default(),
     };
@@ -135,6 +139,8 @@ struct Machine<'a> {
     freed: Vec<Key>,
     /// Limits whose next start is left to a worker that was woken for a better task.
     reserved: Vec<Key>,
+    /// Whether any limit has a hold; unknown until that is needed.
+    may_have_holds: Cell<Option<bool>>,
     /// What is left of [`EFFORT_PER_STEP`].
     effort: i64,
     /// The reply to the sync in progress.
@@ -196,6 +202,11 @@ impl Machine<'_> {
             Command::OnDead((kind, follower)) => self.set_on_dead(kind, follower),
             Command::Grant(grant) => self.set_grant(grant),
             Command::Report(report) => self.report(report),
+            Command::Append(append) => self.append(append),
+            Command::Budget((name, rates)) => self.set_budget(name, rates),
+            Command::Spend(spend) => self.spend(spend),
+            Command::Settle(settle) => self.settle_spend(settle),
+            Command::Hold((name, hold)) => self.set_hold(name, hold),
         }
     }
 
@@ -334,11 +345,16 @@ impl Machine<'_> {
         self.get(&keys::token(token)).map(|id| Reply::Existing(keys::text(&id)))
     }
 
-    /// Notes that a request was applied to a task. Each note deletes up to two that have expired, so they cannot pile up.
+    /// Notes that a request was applied to a task.
     fn note(&mut self, token: &[u8], task: &Task) -> Reply {
-        self.forget_tokens(2);
-        self.put_listed(keys::token(token), Bytes::copy_from_slice(task.id.as_bytes()));
+        self.note_value(token, Bytes::copy_from_slice(task.id.as_bytes()));
         Reply::Existing(task.id.clone())
+    }
+
+    /// Stores what a repeat of a request needs. Each note deletes up to two that have expired, so they cannot pile up.
+    fn note_value(&mut self, token: &[u8], value: Bytes) {
+        self.forget_tokens(2);
+        self.put_listed(keys::token(token), value);
     }
 
     fn forget_tokens(&mut self, most: usize) {

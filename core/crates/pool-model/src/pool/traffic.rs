@@ -1,6 +1,7 @@
 //! Random commands for tests of the machine and of its copies. Most of them fit the state of the pool, and some do not.
 
 mod durable;
+mod metered;
 mod plain;
 mod workflows;
 
@@ -109,7 +110,8 @@ impl Traffic {
     /// The command that removes a row of the limits.
     #[must_use]
     pub fn lift(row: &[u8]) -> Command {
-        match row.strip_prefix(&keys::pause("")[..]) {
+        match row.strip_prefix(&keys::pause("")[..]).or_else(|| row.strip_prefix(&keys::timed_holds("")[..]))
+        {
             Some(name) => Command::Pause((name.to_vec().into(), false)),
             None => Command::Limit((row.to_vec().into(), Bytes::new())),
         }
@@ -262,6 +264,7 @@ impl Traffic {
             return self.durable_end(claim);
         }
         let ending = self.pick(&[Done, Done, Done, Done, Discard, Requeue, Requeue, Unstarted, GiveUp, Open]);
+        let ending = if self.is_metered() && self.one_in(5) { Ending::Held } else { ending };
         let at = if ending == Open { self.now + self.below(3_000) } else { self.time() };
         End {
             claim,
@@ -524,6 +527,9 @@ impl Traffic {
     fn command(&mut self) -> Command {
         if self.is_durable() && self.one_in(3) {
             return if self.one_in(3) { self.for_workflows() } else { self.for_checkpoints() };
+        }
+        if self.is_metered() && self.one_in(4) {
+            return self.for_metering();
         }
         match self.below(118) {
             0..24 => Command::Add(self.add()),

@@ -164,6 +164,9 @@ function machine.count_start(task)
     local each = rates[at]
     each.next = max(each.next, now * 1000) + each.bounds.interval
   end
+  local tenant, kind = unpack(machine.accounts_of(task))
+  if tenant.holds then machine.pace_start(tenant, task) end
+  if kind.holds then machine.pace_start(kind, task) end
   task.starts = min(task.starts + 1, <U32_MAX>)
 end
 

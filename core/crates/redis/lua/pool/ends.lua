@@ -61,6 +61,9 @@ function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
     machine.suspend_run(task, at, value)
   elseif ending == <Ending.Again> and task.cancelled == 0 then
     machine.begin_again(task, value)
+  elseif ending == <Ending.Held> then
+    machine.requeue(task, 0, <State.Delayed>)
+    machine.return_turn(task)
   elseif ending == <Ending.Requeue> and not has_failed then
     machine.requeue(task, at, <State.Delayed>)
   elseif ending == <Ending.GiveUp> and task.cancelled == 0 then

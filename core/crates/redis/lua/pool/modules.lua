@@ -47,6 +47,9 @@ local lazy_modules = {
   --#lazy pool/dead_letters.lua
   --#lazy pool/durable/mailbox.lua
   --#lazy pool/parts/grants.lua
+  --#lazy pool/output.lua
+  --#lazy pool/control/holds.lua
+  --#lazy pool/control/budgets.lua
 }
 
 -- A function that is missing is in a module that has not run yet. The index has that module's position as one byte

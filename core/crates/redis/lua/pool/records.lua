@@ -34,10 +34,10 @@ end
 -- How many limits this call has looked up, how many rows there are, and all rows once it is cheaper to read them together.
 --#state limit_rows = { lookups = 0 }
 
--- The bounds and the pause of a limit, as they are stored.
+-- The bounds, the pause and the holds of a limit, as they are stored.
 local function rows_of(limit)
   local all = limit_rows.all
-  if all then return all[limit], all['<Key.PAUSE>' .. limit] end
+  if all then return all[limit], all['<Key.PAUSE>' .. limit], all['<Key.TIMED_HOLDS>' .. limit] end
   limit_rows.lookups = limit_rows.lookups + 1
   -- An ACL that was written for an earlier release may lack this command.
   if limit_rows.lookups == <LOOKUPS_BEFORE_COUNTING_LIMITS> then limit_rows.count = tonumber(redis.pcall('HLEN', LIMITS)) end
@@ -46,15 +46,16 @@ local function rows_of(limit)
     limit_rows.all = {}
     for at = 1, #rows, 2 do limit_rows.all[rows[at]] = rows[at + 1] end
   end
-  return unpack(call('HMGET', LIMITS, limit, '<Key.PAUSE>' .. limit))
+  return unpack(call('HMGET', LIMITS, limit, '<Key.PAUSE>' .. limit, '<Key.TIMED_HOLDS>' .. limit))
 end
 
 -- An account, with the bounds of its limit. Only a limit needs the stored counts, so without one it has just the changes of this call.
 local function account(limit)
   local found = accounts[limit]
   if found then return found end
-  local bounds, paused = rows_of(limit)
+  local bounds, paused, holds = rows_of(limit)
   found = { name = limit, waiting = 0, running = 0, paused = paused }
+  if holds then found.holds = machine.decode_holds(holds) end
   if bounds then machine.set_bounds(found, bounds) end
   accounts[limit] = found
   return found
@@ -273,9 +274,13 @@ local function forget_tokens(most)
   end
 end
 
-local function note(token, task)
+local function note_value(token, value)
   forget_tokens(2)
-  put_listed('<Key.TOKEN>' .. token, task.id, '<Key.TOKEN>')
+  put_listed('<Key.TOKEN>' .. token, value, '<Key.TOKEN>')
+end
+
+local function note(token, task)
+  note_value(token, task.id)
   return '<Reply.Existing>' .. name(task.id)
 end
 
@@ -283,4 +288,4 @@ end
 --#export merged_key class_by parse_class queue spec_of tasks saved decode_task task_by save encode_task queue_of
 --#export line_of unique_of resident_of key_limit_of parts_of entry_of put_part put_body exists watch_deadline is_shadow
 --#export is_fresh is_between_runs flush reserved notices changes new_reply report listed_task claimed repeated
---#export forget_tokens note deferred
+--#export forget_tokens note note_value deferred

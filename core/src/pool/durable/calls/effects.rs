@@ -78,8 +78,8 @@ impl Job {
         self.write_line(command).await
     }
 
-    /// Whether an earlier run has made this call of `log` or `progress`.
-    fn is_replaying(&self) -> bool {
+    /// Whether an earlier run has made this call, which has no checkpoint.
+    pub(super) fn is_replaying(&self) -> bool {
         self.note_activity();
         !self.run.task.is_resident() && self.run.journal().is_replaying()
     }

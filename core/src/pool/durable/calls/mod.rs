@@ -1,5 +1,6 @@
 //! The calls that a handler makes on its [`Job`](crate::pool::Job).
 
+mod budgets;
 mod children;
 mod dead_letter;
 mod effects;
@@ -7,6 +8,7 @@ mod enqueue;
 mod inputs;
 mod messages;
 pub(crate) mod once;
+mod output;
 pub(super) mod refusals;
 mod step_retries;
 mod tokens;

@@ -16,6 +16,7 @@ use ponos_pool_model::pool::durable::replay::events::{CallEnd, Delivery};
 use ponos_pool_model::pool::wire::Wire;
 
 use crate::pool::durable::ordering::{OpenCall, Written, error_end};
+use crate::pool::durable::origin::{TRY, Try};
 use crate::pool::durable::records::Work;
 use crate::pool::durable::state::RunningFunction;
 use crate::pool::options::check_name;
@@ -57,8 +58,8 @@ pub enum FunctionEnd {
 /// What the caller of a `once` does first.
 #[derive(Debug, PartialEq, Eq)]
 pub enum FunctionStart {
-    /// It runs the function.
-    Run,
+    /// It runs the function, as this try.
+    Run(Try),
     /// It returns the stored result.
     Return,
     /// It raises the error that an earlier run has reported with this detail.
@@ -87,6 +88,7 @@ impl Function<'_> {
     fn fail_at_once(self) {
         let Self { job, name } = self;
         std::mem::forget(self);
+        job.discard_output_of(name);
         if let Some((call, _no_suspension, _)) = job.take_function(name).filter(|_| job.records_errors()) {
             call.end_at_once(error_end(CallEnd::Error, "", Bytes::new()));
         }
@@ -160,14 +162,14 @@ impl Job {
         step: impl Future<Output = Result<FunctionEnd, E>>,
     ) -> Result<Bytes, E> {
         let name = &*self.stored_name(name);
-        if self.has_to_run(name, None).await? {
+        if let Some(current) = self.next_try(name, None).await? {
             let function = Function { job: self, name };
             let error_of = |end: &Result<FunctionEnd, E>| match end {
                 Ok(FunctionEnd::Returned(_)) => None,
                 Ok(_) => Some("its time is over".to_owned()),
                 Err(_) => Some(String::new()),
             };
-            let end = match observe(self.observed_step(name), pin!(step), error_of)
+            let end = match observe(self.observed_step(name), pin!(TRY.scope(current, step)), error_of)
                 .await
                 .map_err(|error| (!self.is_workflow()).then_some(error))
             {
@@ -192,7 +194,7 @@ impl Job {
     /// A future runs only once, so the retry of a workflow's step needs another run of the handler.
     #[boxed]
     async fn retry_in_next_run(&self, name: &str) -> Result<()> {
-        while self.has_to_run(name, None).await? {
+        while self.next_try(name, None).await?.is_some() {
             self.run.journal().free(name);
             self.take_function(name).into_iter().for_each(|(call, ..)| call.withdraw());
             self.hand_over().await?;
@@ -200,11 +202,13 @@ impl Job {
         Ok(())
     }
 
-    pub(super) async fn has_to_run(&self, name: &str, retries: Option<u32>) -> Result<bool> {
+    /// The try of the function, if it has to run.
+    pub(super) async fn next_try(&self, name: &str, retries: Option<u32>) -> Result<Option<Try>> {
         match crate::pool::durable::branches::as_wait(self.begin_once(name, retries)).await? {
             // The earlier run was in another language.
             FunctionStart::Raise(_) => Err(earlier_error(name, "").at("job.once", self.kind())),
-            start => Ok(start == FunctionStart::Run),
+            FunctionStart::Run(current) => Ok(Some(current)),
+            FunctionStart::Return => Ok(None),
         }
     }
 
@@ -278,6 +282,7 @@ impl Job {
     #[boxed]
     async fn replace(&self, name: &str, result: Bytes) -> Result<()> {
         check_name("the name", name)?;
+        self.run.check_alone()?;
         self.runner.pool.shared.check_size("the result", &result)?;
         self.check_total_size(name, result.len())?;
         self.note_activity();
@@ -336,8 +341,9 @@ impl Job {
                 }
                 Ok(None) => {
                     let function = RunningFunction { call: call.keep(), retries };
+                    let current = Try { fence: self.fence(), call: function.call.id };
                     self.run.durable.functions.lock().entry(name.into()).or_default().push(function);
-                    Ok(FunctionStart::Run)
+                    Ok(FunctionStart::Run(current))
                 }
                 Err(error) if Self::is_interruption(&error) => Err(self.raise_cancel(call, name).await),
                 Err(error) => {
@@ -399,6 +405,7 @@ impl Job {
         if namesakes.is_empty() {
             functions.remove(name);
         }
+        self.run.durable.spends.lock().paid_tries.retain(|paid| *paid != call.id);
         Some((OpenCall::resume(self, call), Work::begun(self, name), retries))
     }
 
@@ -407,7 +414,10 @@ impl Job {
     pub fn abandon_once(&self, name: &str) {
         let name = &*self.stored_name(name);
         self.run.journal().free(name);
-        drop(self.take_function(name));
+        let function = self.take_function(name);
+        if function.is_some() {
+            self.discard_output_of(name);
+        }
     }
 
     /// The handler fails with the error of this call, or with one that it has caused. So the next attempt makes the call anew.
@@ -425,6 +435,9 @@ impl Job {
         let ended = async {
             let (call, work, retries) =
                 self.take_function(name).ok_or_else(|| Error::internal("no such function runs"))?;
+            if !matches!(end, FunctionEnd::Returned(_)) {
+                self.discard_output_of(name);
+            }
             let stored = match (end, retries) {
                 (FunctionEnd::Returned(result), _) => self.store_result(&call, name, result).await,
                 (FunctionEnd::Unencodable(reason), _) => {

@@ -15,6 +15,7 @@ use ponos_pool_model::pool::retry::Retry;
 
 use super::once::{Function, FunctionEnd, NextAction};
 use crate::pool::durable::ordering::OpenCall;
+use crate::pool::durable::origin::TRY;
 use crate::pool::durable::records::shortened;
 use crate::pool::worker::job::Job;
 use crate::pool::worker::step_observer::observe;
@@ -63,10 +64,11 @@ impl Job {
         mut step: impl FnMut() -> F,
     ) -> Result<Bytes> {
         self.set_backoff(name, backoff);
-        while self.has_to_run(name, Some(retries)).await? {
+        while let Some(current) = self.next_try(name, Some(retries)).await? {
             let function = Function { job: self, name };
             let error_of = |end: &Result<Bytes, E>| end.as_ref().err().map(E::to_string);
-            let end = observe(self.observed_step(name), pin!(step()), error_of).await.map_or_else(
+            let tried = TRY.scope(current, TRY.sync_scope(current, &mut step));
+            let end = observe(self.observed_step(name), pin!(tried), error_of).await.map_or_else(
                 |error| FunctionEnd::Failed {
                     error: error.to_string(),
                     detail: Bytes::new(),

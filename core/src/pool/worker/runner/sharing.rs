@@ -82,13 +82,17 @@ impl Sharing {
 }
 
 impl Runner {
-    fn free_capacity(&self) -> usize {
-        if self.pool.shared.quarantine.is_closed() { 0 } else { self.runtime.with(|calls| calls.capacity()) }
+    pub(super) fn free_capacity(&self) -> usize {
+        if self.pool.shared.quarantine.is_closed() {
+            return 0;
+        }
+        let permits = self.runtime.with(|calls| calls.capacity());
+        self.crew.gatherer.as_ref().map_or(permits, |gatherer| gatherer.capacity(permits))
     }
 
     /// The number of tasks that it can start now.
     pub(in crate::pool::worker) fn capacity(&self, state: &State) -> usize {
-        match &self.supervisor.sharing {
+        match &self.crew.sharing {
             _ if !self.takes_work(state) => 0,
             None => self.free_capacity(),
             Some(sharing) => sharing.part_scheduler.lock().capacity_for(self.index, self.free_capacity()),
@@ -97,13 +101,13 @@ impl Runner {
 
     /// The capacity for its next sync. No other runner gets it until this one looks at the scheduler again.
     pub(in crate::pool::worker) fn reserve_capacity(&self, state: &State) -> usize {
-        let Some(sharing) = &self.supervisor.sharing else { return self.capacity(state) };
+        let Some(sharing) = &self.crew.sharing else { return self.capacity(state) };
         sharing.part_scheduler.lock().reserve(self.index, self.free_capacity(), sharing.now())
     }
 
     /// To be called between two calls to the engine. Returns whether it is its turn to claim.
     pub(in crate::pool::worker) fn has_turn(&self, state: &State) -> bool {
-        let Some(sharing) = &self.supervisor.sharing else { return false };
+        let Some(sharing) = &self.crew.sharing else { return false };
         let mut part_scheduler = sharing.part_scheduler.lock();
         part_scheduler
             .release(self.index, !self.takes_work(state) || state.session.number != state.session.confirmed);
@@ -111,18 +115,18 @@ impl Runner {
     }
 
     pub(in crate::pool::worker) fn keep_capacity_of_ended_task(&self) {
-        if let Some(sharing) = &self.supervisor.sharing {
+        if let Some(sharing) = &self.crew.sharing {
             sharing.part_scheduler.lock().note_end(self.index);
         }
     }
 
     /// Wakes the runners whose turn it is.
     pub(in crate::pool::worker) fn pass_capacity_on(&self) {
-        let Some(sharing) = &self.supervisor.sharing else { return };
+        let Some(sharing) = &self.crew.sharing else { return };
         let part_scheduler = sharing.part_scheduler.lock();
         for runner in part_scheduler
             .called(self.free_capacity(), sharing.now())
-            .filter_map(|index| self.supervisor.runner(index))
+            .filter_map(|index| self.crew.runner(index))
         {
             runner.notify_scheduler();
         }
@@ -131,7 +135,7 @@ impl Runner {
     /// Its scheduler may hang in a call, while its handlers free capacity that the others can use.
     pub(super) fn pass_capacity_on_if_absent(&self) {
         if self
-            .supervisor
+            .crew
             .sharing
             .as_ref()
             .is_some_and(|sharing| sharing.part_scheduler.lock().is_absent(self.index))
@@ -146,7 +150,7 @@ impl Runner {
         call: impl Future<Output = Result<()>>,
     ) -> Result<()> {
         let mut call = pin!(call);
-        let Some(sharing) = &self.supervisor.sharing else { return call.await };
+        let Some(sharing) = &self.crew.sharing else { return call.await };
         let step_aside = || {
             sharing.part_scheduler.lock().release(self.index, true);
             self.pass_capacity_on();
@@ -181,7 +185,7 @@ impl Runner {
         capacity: u32,
         starts: usize,
     ) {
-        let Some(sharing) = &self.supervisor.sharing else { return };
+        let Some(sharing) = &self.crew.sharing else { return };
         let mut part_scheduler = sharing.part_scheduler.lock();
         part_scheduler.settle(
             self.index,
@@ -203,7 +207,7 @@ impl Runner {
             self.spawn_chore(|runner| async move {
                 let weight = runner.waiting_shares(worker).await?;
                 runner
-                    .supervisor
+                    .crew
                     .sharing
                     .iter()
                     .for_each(|sharing| sharing.part_scheduler.lock().set_weight(runner.index, weight));
@@ -221,8 +225,7 @@ impl Runner {
     }
 
     async fn balance(self: &Arc<Self>) -> Result<()> {
-        let (Some(sharing), Some((_, parts))) = (&self.supervisor.sharing, self.pool.shared.role.as_part())
-        else {
+        let (Some(sharing), Some((_, parts))) = (&self.crew.sharing, self.pool.shared.role.as_part()) else {
             return Ok(());
         };
         while let Some(limits) = self.take_unbalanced() {

@@ -1,6 +1,6 @@
-//! One worker as a whole: a [`Runner`] for each part of its pool, and all that they share.
+//! One worker as a whole: its [crews](Crew) of runners, and all that they share.
 
-use std::sync::{Arc, OnceLock, Weak};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use futures_util::future::join_all;
@@ -13,7 +13,9 @@ use ponos_model::error::Result;
 use tokio::sync::watch;
 
 use super::Runner;
+use super::crew::Crew;
 use super::sharing::Sharing;
+use crate::pool::worker::gather::Gatherer;
 use crate::pool::worker::hooks::DurableHooks;
 use crate::pool::worker::run::Run;
 use crate::pool::worker::run::SharedRun;
@@ -28,12 +30,16 @@ pub(crate) struct Supervisor {
     pub(crate) pool: Pool,
     pub(crate) runtime: Arc<Runtime<SharedRun>>,
     pub(in crate::pool::worker) tasks: Arc<Tasks>,
-    pub(super) runners: OnceLock<Vec<Weak<Runner>>>,
-    /// Absent if the pool has no parts.
-    pub(in crate::pool::worker) sharing: Option<Sharing>,
+    crews: Vec<Arc<Crew>>,
+    /// How many parts the pool has.
+    parts: usize,
     pub(crate) durable: <Run as DurableHooks>::WorkerState,
     living_runners: Mutex<usize>,
     ended: watch::Sender<bool>,
+}
+
+fn has_several_runners(crews: &[Arc<Crew>]) -> bool {
+    crews.len() > 1 || crews.iter().any(|crew| crew.sharing.is_some())
 }
 
 impl Supervisor {
@@ -47,28 +53,42 @@ impl Supervisor {
     ) -> Result<Worker> {
         let members = pool.members();
         members.iter().for_each(|part| part.shared.role.doubt());
-        let sharing = pool
-            .parts()
-            .map(|_| Sharing::new(members.len(), options.concurrency, pool.shared.link.tasks_per_sync()));
-        let lease = Lease::new(sharing.is_none().then_some(pool.shared.options.lease));
+        let new_crew = |(number, handlers): (usize, Handlers)| {
+            let gatherer = handlers.defaults.values().find_map(Gatherer::of).map(Arc::new);
+            let capacity = gatherer.as_ref().map_or(options.concurrency, |gatherer| gatherer.together);
+            let sharing = pool
+                .parts()
+                .map(|_| Sharing::new(members.len(), capacity, pool.shared.link.tasks_per_sync()));
+            let first = number * members.len();
+            Arc::new(Crew {
+                first,
+                handlers: Arc::new(handlers),
+                runners: OnceLock::new(),
+                sharing,
+                gatherer,
+            })
+        };
+        let crews: Vec<_> = handlers.by_crew().into_iter().enumerate().map(new_crew).collect();
+        let lease = Lease::new((!has_several_runners(&crews)).then_some(pool.shared.options.lease));
         let supervisor = Arc::new(Self {
             pool: pool.clone(),
             runtime: Runtime::new(host, options.concurrency, lease),
             tasks: Arc::new(Tasks::new().ok_or_else(|| pool.shared.closed())?),
-            runners: OnceLock::new(),
-            sharing,
+            living_runners: Mutex::new(crews.len() * members.len()),
+            crews,
+            parts: members.len(),
             durable: Default::default(),
-            living_runners: Mutex::new(members.len()),
             ended: watch::Sender::new(false),
         });
-        let handlers = Arc::new(handlers);
         let mut worker = Worker { supervisor: supervisor.clone(), runners: Vec::new() };
-        for (index, part) in members.into_iter().enumerate() {
-            worker
-                .runners
-                .push(Runner::new(&supervisor, index, part, handlers.clone(), options.clone()).await?);
+        for crew in &supervisor.crews {
+            for (index, part) in members.iter().enumerate() {
+                worker
+                    .runners
+                    .push(Runner::new(&supervisor, crew, index, part.clone(), options.clone()).await?);
+            }
+            crew.runners.get_or_init(|| worker.runners[crew.first..].iter().map(Arc::downgrade).collect());
         }
-        supervisor.runners.get_or_init(|| worker.runners.iter().map(Arc::downgrade).collect());
         supervisor.tasks.spawn(supervisor.clone().drive());
         // Each begins to work when it has joined, or its lease could end while another waits for a shard that is down.
         let joins = join_all(worker.runners.iter().map(Runner::begin)).await;
@@ -86,19 +106,29 @@ impl Supervisor {
         Ok(worker)
     }
 
-    pub(super) fn runner(&self, index: usize) -> Option<Arc<Runner>> {
-        self.runners.get()?.get(index)?.upgrade()
+    /// How many parts the pool has.
+    pub(crate) const fn size(&self) -> usize {
+        self.parts
     }
 
-    pub(crate) fn size(&self) -> usize {
-        self.runners.get().map_or(1, Vec::len)
+    /// Whether each runner has a lease of its own.
+    pub(super) fn has_several_runners(&self) -> bool {
+        has_several_runners(&self.crews)
+    }
+
+    /// Tells the crews that a permit is free, or that a call has taken its tasks. A lone crew for single tasks finds that out by its ends.
+    pub(in crate::pool::worker) fn offer_capacity(&self) {
+        if self.crews.last().is_some_and(|crew| crew.gatherer.is_some()) {
+            let firsts = self.crews.iter().filter_map(|crew| crew.runner(0));
+            firsts.filter(|runner| runner.free_capacity() > 0).for_each(|runner| runner.sync_unless_idle());
+        }
     }
 
     async fn drive(self: Arc<Self>) {
         let on_silence = |length| {
             let has_unfetched_tasks =
                 length >= UNFETCHED && self.runtime.with(|calls| calls.next().is_some());
-            for runner in (0..self.size()).filter_map(|index| self.runner(index)) {
+            for runner in self.crews.iter().flat_map(|crew| crew.runners()) {
                 runner.follow_silence(length, has_unfetched_tasks);
             }
         };

@@ -216,6 +216,7 @@ impl Given {
     fn argument(&mut self, name: &str, kind: &Type, codec: &str, zero: &str) {
         let (taken, sent) = match kind.name() {
             "Ticket" | "Tickets" => return self.sends.push("d.ticket".to_owned()),
+            "Origin" => return self.sends.push("originOf(ctx)".to_owned()),
             // It sends itself, behind the others.
             "Step" => return self.takes.push("step *Step".to_owned()),
             "Asker" => ("Item[T]".to_owned(), format!("listed({name}.Headers)")),

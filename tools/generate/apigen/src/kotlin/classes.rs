@@ -93,6 +93,7 @@ fn parameter(all: &Interface<'_>, field: &Field, has_handlers: bool) -> Value {
     let (kind, lowered) = match (name.as_str(), &field.kind, field.kind.innermost()) {
         ("codec", ..) => ("Codec<T>".to_owned(), "codec.name".to_owned()),
         ("untold", ..) => (String::new(), "buffered".to_owned()),
+        (_, Kind::Written("Origin"), _) => (String::new(), "currentOrigin()".to_owned()),
         (_, Kind::Written("Ticket"), _) => (String::new(), "ticket".to_owned()),
         (_, _, Kind::Written("Compare" | "Part")) => (String::new(), format!("txn.{name}")),
         (_, Kind::Many(_), _) if has_handlers && !field.is_option => {

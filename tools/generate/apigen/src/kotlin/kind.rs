@@ -36,7 +36,7 @@ pub(crate) enum Kind {
 }
 
 /// The hand-written types: their names in the description.
-const WRITTEN: [&str; 22] = [
+const WRITTEN: [&str; 23] = [
     "Asker",
     "CallEnd",
     "Compare",
@@ -51,6 +51,7 @@ const WRITTEN: [&str; 22] = [
     "Item<Delivery>",
     "Merged",
     "Message",
+    "Origin",
     "Part",
     "Payloads",
     "Record",

@@ -10,8 +10,9 @@ const TAKEN: [&str; 3] = ["Channel", "Job", "Map"];
 
 /// The types that are written by hand: the name in the description, the type in Kotlin, and what follows a value to lower or lift it.
 /// Items only come many at once, so they are lifted as a list.
-const WRITTEN: [(&str, &str, &str, &str); 15] = [
+const WRITTEN: [(&str, &str, &str, &str); 16] = [
     ("Asker", "StreamEvent<*>", ".headers.lower()", ""),
+    ("CallEnd", "CallEnd", ".lower()", ""),
     ("Defaults", "Map<String, KindOptions>", ".mapValues { it.value.lower() }", ""),
     ("File", "Path", ".toString()", ""),
     ("Filter", "KeyFilter", ".parts", ""),

@@ -147,6 +147,10 @@ fn passes(surface: &Surface, operation: &Operation) -> (Vec<String>, Vec<String>
             sends.push("StreamEvent.ticket(this)".to_owned());
             continue;
         }
+        if kind.is_one("Origin") {
+            sends.push("currentOrigin()".to_owned());
+            continue;
+        }
         let (mark, empty) = match kind {
             Type::Optional(_) if operation.on_object && !operation.waits => ("?", ""),
             Type::Optional(_) => ("", " | null"),

@@ -15,15 +15,16 @@ const CODEC: &str =
     "Turns values into bytes and back: `ponos.text`, `ponos.json` or your own. Default: `ponos.bytes`.";
 
 /// The operations that return the value of a checkpoint, which has a type of its own, and what their docs say of that.
-const READ_CHECKPOINT: [&str; 6] =
-    ["job.recall", "job.wait", "job.call", "job.join", "job.next_message", "task.ask"];
+const READ_CHECKPOINT: [&str; 7] =
+    ["job.recall", "job.wait", "job.call", "job.join", "job.next_message", "task.ask", "task.published"];
 const TYPE: &str = "The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the \
 codec of the pool reads the value.";
 
 /// The operations whose last value has a type that the receiver declares.
-const TAKE_ANY_VALUE: [&str; 9] = [
+const TAKE_ANY_VALUE: [&str; 10] = [
     "job.answer_to",
     "job.call",
+    "job.publish",
     "job.start",
     "pool.enqueue_and_notify",
     "task.ask",
@@ -105,6 +106,10 @@ fn passes(io: Form<'_>, operation: &Operation) -> (Vec<String>, Vec<String>) {
     }
     let last_value = operation.arguments.iter().rfind(|(_, kind)| kind.is_value()).map(|(name, _)| name);
     for (name, kind) in operation.arguments.iter().filter(|(_, kind)| !is_ticket(kind)) {
+        if kind.is_one("Origin") {
+            sends.push("current_origin()".to_owned());
+            continue;
+        }
         if last_value == Some(name) && TAKE_ANY_VALUE.contains(&operation.id.as_str()) {
             takes.push(format!("{name}: object"));
             sends.push(format!("encode_any(self._codec, {name})"));
@@ -231,7 +236,7 @@ fn checkpoint(out: &mut String, io: Form<'_>, operation: &Operation, takes: &str
     let call =
         if *waits { format!("{}do(self._ask, {sends})", io.awaits()) } else { format!("self._ask({sends})") };
     let suspends = operation.marks.has("suspends");
-    let may_be_absent = suspends && operation.marks.has("lookup");
+    let may_be_absent = operation.marks.has("lookup");
     *out += &render!(
         "python/calls.py#checkpoint",
         io,
@@ -268,6 +273,8 @@ fn body(
             "taken".to_owned()
         }
         true if object.marks.has("calls_handlers") => format!("{}self._until({sends})", io.awaits()),
+        // The job of a child process finds the origin itself, and passes only this on to its worker.
+        true if operation.takes("Origin") => format!("{}self._checkpoint({sends})", io.awaits()),
         true => format!("{}do(self._ask, {sends})", io.awaits()),
         false => format!("self._ask({sends})"),
     };
@@ -404,6 +411,7 @@ fn answer(surface: &Surface, result: &str, call: &str) -> Option<(String, String
         "Timestamp" => ("float", format!("return {call}")),
         object if surface.is_uncoded(object) => (object, format!("return {object}({call})")),
         "String" => ("str", format!("return {call}")),
+        "Vec<String>" => ("list[str]", format!("return {call}")),
         "Task" => ("Task[V]", format!("return Task({call}, self._codec)")),
         "Value" => ("V", format!("return ({call}).decoded()")),
         "Vec<Value>" => ("list[V]", format!("return [each.decoded() for each in {call}]")),

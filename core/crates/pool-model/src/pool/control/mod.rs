@@ -1,4 +1,6 @@
-//! Limits, and the repair of a task.
+//! Limits, budgets and holds, and the repair of a task.
 
+pub mod budget;
+pub mod hold;
 pub mod limit;
 pub mod repair;

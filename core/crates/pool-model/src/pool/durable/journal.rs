@@ -73,6 +73,8 @@ pub struct Snapshot {
     pub events: Vec<Event>,
     /// The part with its last page, if this worker has written that.
     pub last_page: Key,
+    /// Whether the task has output or published values.
+    pub has_output: bool,
 }
 
 impl Snapshot {
@@ -168,6 +170,12 @@ impl Journal {
     #[must_use]
     pub fn get(&self, name: &str) -> Option<&Stored> {
         self.checkpoints.get(name)
+    }
+
+    /// The name of the checkpoint that was begun last.
+    #[must_use]
+    pub fn newest_checkpoint(&self) -> Option<&SmolStr> {
+        self.checkpoints.iter().max_by_key(|(_, stored)| stored.checkpoint.began).map(|(name, _)| name)
     }
 
     /// Takes in a checkpoint as the engine has it. An answer may be late, so an outcome is never undone.
@@ -276,6 +284,8 @@ impl Journal {
             checkpoints: self.checkpoints.clone(),
             events: self.replay.stored().to_vec(),
             last_page: self.last_page.clone(),
+            // The next run finds that out anew.
+            has_output: false,
         }
     }
 

@@ -477,6 +477,12 @@ impl Replay {
         self.is_live
     }
 
+    /// The hash of the last value of `remember` or `recall`, or 0. It tells the rounds of a loop apart that goes on at such a value.
+    #[must_use]
+    pub fn cursor(&self) -> u64 {
+        self.cursor.unwrap_or(0)
+    }
+
     /// Whether earlier runs got outcomes that this one has not got yet.
     #[must_use]
     pub fn is_behind(&self) -> bool {

@@ -1,5 +1,6 @@
 //! Why a task waits. The rules follow those of a claim, in the order in which an operator has to remove the causes.
 
+mod holds;
 mod runs;
 
 use ponos_model::error::{excerpt, quoted};
@@ -8,10 +9,12 @@ use ponos_model::parts::Part;
 use ponos_model::why::{WaitCause, Why, rounded};
 use smol_str::SmolStr;
 
+pub use self::holds::BudgetWait;
 use self::runs::{running, stuck, with_holders};
 use super::load::{Holders, Load};
 use crate::pool::activity::Notes;
 use crate::pool::checkpoint::{Checkpoint, CheckpointKind, awaited_by_timeout};
+use crate::pool::control::hold::TimedHold;
 use crate::pool::control::limit::Limit;
 use crate::pool::durable::mailbox::mailbox_of;
 use crate::pool::keys::letter;
@@ -35,6 +38,8 @@ pub struct LimitStatus {
     pub account: Account,
     /// Whether an operator or the limit has paused it.
     pub paused: bool,
+    /// Its holds.
+    pub holds: Vec<TimedHold>,
 }
 
 /// A worker.
@@ -69,6 +74,8 @@ pub struct WaitContext {
     pub load: Load,
     /// How its workflow has left the recorded path, if it has.
     pub divergence: Option<String>,
+    /// The last time that its handler has waited for a budget.
+    pub budget_wait: Option<BudgetWait>,
     /// How many tasks are ahead of it in its queue or line.
     pub ahead: usize,
     /// The predecessor or the child that it waits for, or the holder of its key, and why that has not ended.
@@ -113,6 +120,11 @@ pub fn why(task: &Task, context: &WaitContext) -> Why {
         State::New | State::Done => Why::new(WaitCause::Nothing, "it is done", ""),
         State::Cancelled => Why::new(WaitCause::Nothing, &context.failure, ""),
         State::Dead | State::Parked => given_up(task, context),
+        State::Running
+            if let Some(why) = context.budget_wait.as_ref().and_then(|wait| wait.why(task, context.now)) =>
+        {
+            why
+        }
         State::Running => context.divergence.as_deref().map_or_else(|| running(task, context), diverged),
         State::Open => {
             let reason =
@@ -302,7 +314,13 @@ fn due(task: &Task, context: &WaitContext) -> Why {
     let throttled = limits()
         .filter_map(|limit| limit.if_throttled(context.now, has_capacity))
         .max_by_key(|why| why.until);
-    let mut causes = limits().filter_map(|limit| limit.if_full(context)).chain(throttled);
+    let held = limits()
+        .filter_map(|limit| limit.if_held(task, context.now, has_capacity))
+        .max_by_key(|why| why.until);
+    // A hold also delays the next start of a rate.
+    let throttled = throttled.filter(|_| held.is_none());
+    let mut causes =
+        held.into_iter().chain(limits().filter_map(|limit| limit.if_full(context))).chain(throttled);
     let of_workers = busy(task, context, &able, has_capacity);
     match causes.next() {
         // When the hung runs have ended, the other causes may be gone too.

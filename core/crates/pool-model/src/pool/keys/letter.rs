@@ -14,6 +14,7 @@ letters! {
     ARCHIVED = b'J';
     ASSIGNMENT = b'a';
     BODY = b'b';
+    BUDGET = b'$';
     DEMAND = b'Z';
     FAILING = b'E';
     FOLLOWERS = b'f';
@@ -41,8 +42,10 @@ letters! {
     SIGNALS = b's';
     TALLY = b'T';
     TENANT_LIMIT = b't';
+    TIMED_HOLDS = b'~';
     TOKEN = b'O';
     TURNS = b't';
     UNIQUE = b'n';
+    WINDOW = b'L';
     WORKER_QUEUES = b'w';
 }

@@ -36,6 +36,10 @@ impl Machine<'_> {
             Ending::Compensated => self.end_compensated(task),
             Ending::Wait if !task.head.cancelled => self.suspend_run(task, end),
             Ending::Again if !task.head.cancelled => self.begin_again(task, &end.value),
+            Ending::Held => {
+                self.requeue_in(task, 0, State::Delayed);
+                self.return_turn(&end.claim.id);
+            }
             Ending::Requeue if !has_failed => self.requeue_in(task, end.at, State::Delayed),
             Ending::GiveUp if !task.head.cancelled => self.give_up(task, Cause::Failed),
             Ending::Open if !task.head.cancelled => self.set_state(&mut task, State::Open, end.at, 0),

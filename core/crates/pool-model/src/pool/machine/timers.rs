@@ -69,7 +69,7 @@ impl Machine<'_> {
             }
             // A rate allows starts again.
             Timer::Limit => include(&mut self.freed, subject),
-            // A unique name that was taken for a time is free.
+            // A unique name that was taken for a time is free, or the window of a budget is empty.
             Timer::Name => {
                 if self.record::<Holder>(subject).is_some_and(|holder| (1..=now).contains(&holder.until)) {
                     self.delete(subject);

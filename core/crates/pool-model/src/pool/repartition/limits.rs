@@ -7,6 +7,7 @@ use bytes::Bytes;
 
 use super::source::Source;
 use crate::pool::command::Command;
+use crate::pool::control::hold::{holds_in, placeholder_limit};
 use crate::pool::keys::{self, letter};
 use crate::pool::machine::apply;
 use crate::pool::parts::Directory;
@@ -28,7 +29,12 @@ pub(super) fn parts_under(directory: &Directory, limit: &[u8]) -> Range<usize> {
 pub(super) fn copy(sources: &[Source], directory: &Directory, parts: &mut [MemoryStore], now: u64) {
     let stores = || sources.iter().map(|source| &source.store);
     let rows: BTreeMap<_, _> = stores().flat_map(|store| &store.tables[Table::Limits as usize]).collect();
-    for (name, row) in rows {
+    // Holds come last, because a new limit would shorten them for release 0.4.0.
+    for (name, row) in rows.into_iter().filter(|(_, row)| **row != placeholder_limit()) {
+        if let [letter::TIMED_HOLDS, held @ ..] = &name[..] {
+            copy_holds(&mut parts[parts_under(directory, held)], held, row, now);
+            continue;
+        }
         if let [letter::PAUSE, paused @ ..] = &name[..] {
             for part in &mut parts[parts_under(directory, paused)] {
                 part.set(Table::Limits, name, Some(row.clone()));
@@ -39,6 +45,14 @@ pub(super) fn copy(sources: &[Source], directory: &Directory, parts: &mut [Memor
         let limit = if was_divided { survey(stores(), name, now).limit() } else { row.clone() };
         let next = stores().map(|store| account(store, name).next).max().unwrap_or(0);
         set_limit(&mut parts[parts_under(directory, name)], name, limit, next, now);
+    }
+}
+
+/// Only those of handlers: a budget sets its holds again at its next refusal.
+fn copy_holds(parts: &mut [MemoryStore], name: &[u8], row: &Bytes, now: u64) {
+    for hold in holds_in(Some(row.clone())).into_iter().filter(|hold| hold.budget.is_empty()) {
+        let command = Command::Hold((Bytes::copy_from_slice(name), hold));
+        parts.iter_mut().for_each(|part| drop(apply(part, now, &[&command])));
     }
 }
 

@@ -58,6 +58,7 @@ const DERIVED: &[u8] = &[
     letter::SHELF,
     letter::SHELVED,
     letter::TALLY,
+    letter::TIMED_HOLDS,
     letter::TURNS,
 ];
 
@@ -120,8 +121,8 @@ impl Copier<'_> {
             [letter::UNIQUE | letter::MERGED_ID, ..] => return self.copy_name(key),
             [SCHEDULE, ..] => only(placement::of_schedule(self.source, self.directory, key)),
             [letter::ASSIGNMENT, tenant @ ..] => parts_under(self.directory, &keys::tenant_limit(tenant)),
-            [letter::ON_DEAD | RETENTION, ..] => self.everywhere(),
-            [UNREADABLE_CELL, ..] => only(0),
+            [letter::BUDGET | letter::ON_DEAD | RETENTION, ..] => self.everywhere(),
+            [letter::WINDOW | UNREADABLE_CELL, ..] => only(0),
             _ => leave_out(key)?,
         };
         for part in &mut self.parts[indexes] {
@@ -165,7 +166,7 @@ impl Copier<'_> {
             }
             [TIMER, ..] => return self.copy_timer(entry),
             // These have come with their records.
-            [letter::PARTS | letter::TOKEN | RESIDENT | SCHEDULE, ..] => NOWHERE,
+            [letter::BUDGET | letter::PARTS | letter::TOKEN | RESIDENT | SCHEDULE, ..] => NOWHERE,
             _ if keys::task_of(entry).is_some() => NOWHERE,
             _ => leave_out(entry)?,
         };

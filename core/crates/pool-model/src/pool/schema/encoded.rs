@@ -3,6 +3,7 @@
 use super::Value;
 use super::fields::{range, size};
 use crate::pool::command::{Reply, Synced};
+use crate::pool::control::hold::placeholder_limit;
 use crate::pool::inspect::tally::Tally;
 use crate::pool::records::{Account, Extension, Head, Inbox, Queue, Served};
 use crate::pool::wire::Wire;
@@ -16,6 +17,7 @@ pub(super) fn all() -> Vec<(String, Value)> {
         ("DAMAGED_REPLY", Reply::Unreadable(0).encode()),
         ("FALSE", false.encode()),
         ("NO_WORKER", no_worker.encode()),
+        ("PLACEHOLDER_LIMIT", placeholder_limit()),
         ("TRUE", true.encode()),
         ("WORKER_QUEUES_LENGTH", keys::worker_queues(no_worker)[..size_of::<u16>()].to_vec().into()),
     ];

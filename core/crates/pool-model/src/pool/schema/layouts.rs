@@ -5,8 +5,10 @@ use super::fields::{field, lengths_only, range, undecoded};
 use crate::pool::checkpoint::{Checkpoint, Restart, Seen, StepFailure, Summary};
 use crate::pool::command::{
     Accept, Add, Claim, Claimed, Command, Declare, End, Import, Leave, Open, Post, Pushed, Receive, Record,
-    Report, Resume, Row, Signal, Swept, Sync, Synced, Tick, Write,
+    Report, Resume, Row, Signal, Spent, Swept, Sync, Synced, Tick, Write,
 };
+use crate::pool::control::budget::{DueHold, Rates, Slot, Ticket, Window};
+use crate::pool::control::hold::TimedHold;
 use crate::pool::inspect::archive::{Archive, Archived};
 use crate::pool::inspect::attempts::Failure;
 use crate::pool::inspect::tally::Tally;
@@ -37,6 +39,7 @@ pub(super) fn all() -> Vec<(String, Value)> {
         Account AgeCursor Bounds Checkpoint Extension Failure Head Header Holder Inbox Line Member Merged Queue Retention
         Restart Schedule Seat Seen Served Session Settings Share Spec Summary Tally
         Archive Archived DeadLetter OnDead Origin StepFailure Demand Pace Offer
+        DueHold Rates Slot Spent Ticket TimedHold Window
         Accept Add Claim Declare End Leave Open Post Receive Record Report Resume Row Signal Swept Sync Synced Tick Write
     });
     let arguments = Command::fields().into_iter().filter(|(name, _)| !UNSUPPORTED_ARGUMENTS.contains(name));

@@ -5,6 +5,7 @@ use ponos_model::handler::suspect;
 use super::Value;
 use crate::pool::checkpoint::{self, CheckpointKind, CheckpointState};
 use crate::pool::command::{Command, Ending, MAX_UNCONFIRMED_PUSHES, Notice, OnTaken, Reply};
+use crate::pool::control::budget;
 use crate::pool::durable::mailbox;
 use crate::pool::inspect::log;
 use crate::pool::keys::{self, Timer, letter, merged, part};
@@ -46,6 +47,7 @@ const BYTE_STRINGS: &[Group<&[u8]>] = &[
     ("Key", by_name!(keys: FIRST HOLDERS_SUFFIX RESIDENTS ROUTED SCHEDULES SETTINGS SUSPENDED TIMERS)),
     ("Part", by_name!(part: CHECKPOINT CHILD DECLINED ERROR FAILURES INBOX INPUT KEPT LOG MESSAGE LOCATION)),
     ("Part", by_name!(part: UPDATES PROGRESS SHARED_INPUT STEP SUMMARY TRANSIENT)),
+    ("Part", by_name!(part: OUTPUT_GENERATION OUTPUT_PAGE PUBLISHED)),
     ("Key", by_name!(keys: ARCHIVE DEAD_CURSOR)),
     ("Part", by_name!(part: CLOSED COMPENSATES DEAD_LETTER MAILBOX SHARES_KEY STEP_FAILURE)),
     (
@@ -74,6 +76,7 @@ const PUBLIC_NUMBERS: &[(&str, u64)] = &[
     ("MAX_CHECKPOINTS", checkpoint::MAX_CHECKPOINTS as u64),
     ("MAX_PUSHED_BODY_BYTES", offer::MAX_PUSHED_BODY_BYTES as u64),
     ("MAX_SILENCE_MS", offer::MAX_SILENCE_MS),
+    ("MAX_UNITS", budget::MAX_UNITS),
     ("MAX_UNCONFIRMED_PUSHES", MAX_UNCONFIRMED_PUSHES as u64),
     ("UPGRADE_DELAY_MS", machine::UPGRADE_DELAY_MS),
     ("SUSPECTS", records::SUSPECTS as u64),

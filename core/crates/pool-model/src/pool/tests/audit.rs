@@ -9,6 +9,7 @@ use super::super::store::{Store, Table};
 use super::super::task::is_shadow;
 use super::super::traffic::Traffic;
 use super::super::wire::Wire;
+use crate::pool::control::hold::holds_in;
 use crate::pool::inspect::archive::{Archive, Archived};
 use crate::pool::inspect::tally::Tally;
 
@@ -24,7 +25,12 @@ pub(super) fn limit(pool: &Traffic, name: &[u8]) -> (Option<Bounds>, Account) {
 
 pub(super) fn is_paused(pool: &Traffic, task: &Task) -> bool {
     let mut names = limits_of(task).into_iter().chain([keys::POOL.to_vec()]);
-    names.any(|name| pool.store.get(Table::Limits, &keys::pause(name)).is_some())
+    names.any(|name| {
+        let holds = holds_in(pool.store.get(Table::Limits, &keys::timed_holds(&name)));
+        let is_held =
+            holds.iter().any(|hold| hold.covers(&task.spec.kind) && hold.blocks_until(pool.now).is_some());
+        is_held || pool.store.get(Table::Limits, &keys::pause(name)).is_some()
+    })
 }
 
 fn check_tallies(pool: &Traffic, tasks: &[Task]) {

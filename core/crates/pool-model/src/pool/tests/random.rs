@@ -206,11 +206,11 @@ pub(super) fn finish(pool: Traffic, fence: u64) {
     watched.empty();
     audit::check(&watched.pool);
     // Only the header, the settings (also of the archive and of `on_dead`), the retention,
-    // the assignments, the tallies, the notes, the priorities, the records of grants and the workers are left.
+    // the assignments, the tallies, the notes, the priorities, the budgets, the records of grants and the workers are left.
     let records = watched.pool.store.tables[Table::Records as usize]
         .keys()
-        .filter(|key| !b"HXCgFGaKMwYIUVQZ".contains(&key[0]));
-    let entries = watched.pool.store.index.iter().filter(|entry| !b"MiTvP".contains(&entry[0]));
+        .filter(|key| !b"HXCgFGaKMwYIUVQZ$".contains(&key[0]));
+    let entries = watched.pool.store.index.iter().filter(|entry| !b"MiTvP$".contains(&entry[0]));
     let accounts = watched.pool.store.tables[Table::Accounts as usize].keys().filter(|key| key[0] != b'T');
     let left: Vec<_> =
         records.chain(entries).chain(accounts).map(|key| key.escape_ascii().to_string()).collect();
@@ -228,7 +228,7 @@ fn random_commands_keep_the_store_consistent_and_all_tasks_end_without_a_trace()
         );
     }
     assert!(
-        b"bdywlruapocxhfsRSemNEJ".iter().all(|letter| seen.contains(letter)),
+        b"bdywlruapocxhfsRSemNEJ$~".iter().all(|letter| seen.contains(letter)),
         "the commands reach every state"
     );
 }

@@ -1,12 +1,17 @@
 -- The twin of the model's machine/control/limits.rs.
 
-local function blocked(each)
+local function blocked_without_holds(each)
   if each.paused then return <NEVER> end
   local bounds = each.bounds
   if not bounds then return end
   if bounds.paused or each.running >= bounds.running then return <NEVER> end
   if each.next - bounds.tolerance > now * 1000 then return math.ceil((each.next - bounds.tolerance) / 1000) end
   return reserved[each.name] and now + <LIMIT_RESERVATION_MS>
+end
+
+local function blocked(each)
+  local time, held = blocked_without_holds(each), each.holds and machine.held_until(each, '')
+  return held and max(held, time or 0) or time
 end
 
 local function retry_at(limit, time)
@@ -28,6 +33,7 @@ local function release_class(limit, subject)
 end
 
 local function release(limit)
+  if account(limit).holds then machine.end_holds(account(limit), now) end
   local is_key = sub(limit, 1, 1) == '<Key.KEY_LIMIT>'
   local prefix = (is_key and '<State.Held>' or '<Key.HOLDS>') .. name(limit)
   local each, most = account(limit), <MAX_RELEASED_ENTRIES>
@@ -65,17 +71,25 @@ local function hold(limit, time, turn, subject)
   wait_for_limit(limit, time)
 end
 
-commands[<Command.Limit>] = function(command)
-  local limit, bounds = read('<Arguments.Limit>', command, <Offset.BEHIND_TAG>)
+local function cap_next_start(each)
+  local rate = each.bounds
+  each.next = min(each.next, rate and rate.interval > 0 and now * 1000 + rate.interval + rate.tolerance or 0)
+end
+
+local function set_limit(limit, bounds)
   local each = account(limit)
   if (each.limit or false) == (#bounds > 0 and bounds) then return '<Reply.Done>' end
   if string.find(limit, '<Key.SEPARATOR>', 1, true) and not upgrade(<UPGRADE_DELAY_MS>) then return '<Reply.Conflict>' end
   if #bounds > 0 then call('HSET', LIMITS, limit, bounds) else call('HDEL', LIMITS, limit) end
   machine.set_bounds(each, #bounds > 0 and bounds)
-  local rate = each.bounds
-  each.next = min(each.next, rate and rate.interval > 0 and now * 1000 + rate.interval + rate.tolerance or 0)
+  cap_next_start(each)
   include(freed, limit)
   return '<Reply.Done>'
 end
 
---#export blocked wait_for_limit release_freed hold
+commands[<Command.Limit>] = function(command)
+  local limit, bounds = read('<Arguments.Limit>', command, <Offset.BEHIND_TAG>)
+  return set_limit(limit, bounds)
+end
+
+--#export blocked wait_for_limit release_freed hold cap_next_start set_limit

@@ -5,6 +5,7 @@ commands[<Command.Pause>] = function(command)
   if sub(limit, 1, 1) == '<Key.SCHEDULES>' then return machine.pause_schedule(limit, paused == 1) end
   if paused == 1 then call('HSET', LIMITS, '<Key.PAUSE>' .. limit, '') else call('HDEL', LIMITS, '<Key.PAUSE>' .. limit) end
   account(limit).paused = paused == 1
+  if paused == 0 and account(limit).holds then machine.end_holds(account(limit), <NEVER>) end
   include(freed, limit)
   return '<Reply.Done>'
 end

@@ -194,7 +194,9 @@ function machine.begin_again(task, restart)
   if #signals > count then renumber(signals) end
   machine.clear_step_failure(task)
   local lasting = {}
-  for _, part in ipairs({ '<Part.COMPENSATES>', '<Part.DEAD_LETTER>' }) do lasting[part] = get(parts_of(task) .. part) or nil end
+  for _, part in ipairs({ '<Part.COMPENSATES>', '<Part.DEAD_LETTER>', '<Part.PUBLISHED>' }) do
+    lasting[part] = get(parts_of(task) .. part) or nil
+  end
   collect(parts_of(task))
   task.order, task.has_parts, task.crashes = stamp(), 0, 0
   put_body(task, body)

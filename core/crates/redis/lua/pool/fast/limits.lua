@@ -25,15 +25,18 @@ local function decode_bounds(row, is_paused)
   }
 end
 
--- Returns false if one of the limits is the grant of a part: each use of that may have to be reported.
+-- Returns false if one of the limits has a hold, or is the grant of a part: each use of that may have to be reported.
 local function load_limits()
   local first, last = read_account_keys + 1, #account_keys
   if first > last then return true end
   read_account_keys = last
-  local row_keys, count = { nil, nil, nil, nil, nil, nil }, 0
+  local row_keys, count = { nil, nil, nil, nil, nil, nil, nil, nil, nil }, 0
   for at = first, last do
     local key = account_keys[at]
-    if byte(key) ~= <Key.TALLY> then row_keys[count + 1], row_keys[count + 2], count = key, '<Key.PAUSE>' .. key, count + 2 end
+    if byte(key) ~= <Key.TALLY> then
+      row_keys[count + 1], row_keys[count + 2], row_keys[count + 3] = key, '<Key.PAUSE>' .. key, '<Key.TIMED_HOLDS>' .. key
+      count = count + 3
+    end
   end
   local rows, stored, row_at = call('HMGET', LIMITS, unpack(row_keys)), call('HMGET', ACCOUNTS, unpack(account_keys, first, last)), 1
   for at = first, last do
@@ -42,10 +45,10 @@ local function load_limits()
       plain_tallies[key] = value
     else
       local row, is_paused, waiting, running, next = rows[row_at], rows[row_at + 1], 0, 0, 0
-      if row and byte(row, -1) == <GRANT_MARK> then return false end
+      if rows[row_at + 2] or (row and byte(row, -1) == <GRANT_MARK>) then return false end
       if value then waiting, running, next = read('<Account>', value) end
       plain_accounts[key] = { waiting = waiting, running = running, next = next, bounds = (row or is_paused) and decode_bounds(row, is_paused) }
-      row_at = row_at + 2
+      row_at = row_at + 3
     end
   end
   return true

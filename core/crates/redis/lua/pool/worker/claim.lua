@@ -64,11 +64,12 @@ end
 -- The place of the candidate with a tenant's next task; and that task's rank, id and class.
 local function best(candidates, tenant, ahead)
   local location, lowest, task, source
+  local of_tenant = account('<Key.TENANT_LIMIT>' .. tenant)
   for at = 1, #candidates do
     local class, rank, id = candidates[at], nil, nil
     if class.mode == <Mode.MERGED> then
       rank, id, class = machine.next_task(class, tenant)
-    elseif queue(class, tenant).size > 0 then
+    elseif queue(class, tenant).size > 0 and not (of_tenant.holds and machine.held_until(of_tenant, class.kind)) then
       rank, id = first(queue(class, tenant).key, ahead)
     end
     if rank and (not lowest or rank < lowest) then location, lowest, task, source = at, rank, id, class end
@@ -117,7 +118,8 @@ local function start(task, worker)
 end
 
 local function use_turns(candidates, at, class, tenant)
-  if candidates[at].mode == <Mode.MERGED> and account('<Key.KIND_LIMIT>' .. class.kind).bounds then machine.use_turn(class, tenant) end
+  local of_kind = candidates[at].mode == <Mode.MERGED> and account('<Key.KIND_LIMIT>' .. class.kind)
+  if of_kind and (of_kind.bounds or of_kind.holds) then machine.use_turn(class, tenant) end
   for _, each in ipairs(candidates) do
     machine.use_turn(each, tenant)
     if each.mode == <Mode.MERGED> then machine.resume_next(each) end

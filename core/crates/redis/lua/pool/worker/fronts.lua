@@ -28,6 +28,7 @@ local function covering(class)
   end
   return found
 end
+machine.covering = covering
 
 function machine.seat(worker) return record('<Seat>', get(merged_key(<MergedKey.DIRECTORY>, '<MergedKey.SEAT>') .. worker)) end
 
@@ -46,7 +47,11 @@ end
 local function insert_front(merged, class, tenant, rank, id, resumed)
   insert(front_entry(merged, class, tenant, rank, id))
   local each = queue(merged, tenant)
-  if each.size > 0 then return end
+  if each.size > 0 then
+    local limit = '<Key.TENANT_LIMIT>' .. tenant
+    if each.held == 1 and account(limit).holds then include(freed, limit) end
+    return
+  end
   each.size, each.held, each.is_changed = 1, 0, true
   each.turn, each.used = resumed and resumed.turn or stamp(), resumed and resumed.used or 0
   insert(turn_of(each), merged.turns, not resumed)
@@ -100,16 +105,29 @@ local function suspend(merged, class, tenant)
   if is_first then machine.resume_queue(merged, class) end
 end
 
+-- The entry of the first front whose kind is not held for its tenant. Without one: nil, and when the first of the others may start.
+function machine.first_unheld_front(merged, tenant, of_tenant)
+  local fronts, earliest = fronts_key(merged, tenant), nil
+  for _, entry in ipairs(range(fronts, <PAGE_ENTRIES>)) do
+    local time = machine.held_until(of_tenant, parse_class(entry, #fronts + <Offset.BEHIND_U64>).kind)
+    if not time then return entry end
+    earliest = min(earliest or time, time)
+  end
+  return nil, earliest
+end
+
 -- The rank, the id and the class of a tenant's next task in a merged class.
 function machine.next_task(merged, tenant)
   if queue(merged, tenant).size == 0 then return end
-  local fronts = fronts_key(merged, tenant)
+  local fronts, of_tenant = fronts_key(merged, tenant), account('<Key.TENANT_LIMIT>' .. tenant)
   while true do
-    local rank, rest, entry = first(fronts)
-    if not rank then return end
-    local class, behind = parse_class(rest, 1)
+    local entry
+    if of_tenant.holds then entry = machine.first_unheld_front(merged, tenant, of_tenant) else entry = select(3, first(fronts)) end
+    if not entry then return end
+    local rank, class_at = read('<Layout.U64>', entry, #fronts + 1)
+    local class, behind = parse_class(entry, class_at)
     class.account = class.account or account('<Key.KIND_LIMIT>' .. class.kind)
-    if not blocked(class.account) then return rank, sub(rest, behind), class end
+    if not blocked(class.account) then return rank, sub(entry, behind), class end
     effort = effort - <EFFORT_PER_HELD_QUEUE>
     remove(entry, fronts)
     suspend(merged, class, tenant)

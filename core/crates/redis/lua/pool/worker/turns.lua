@@ -8,6 +8,12 @@ local function blocking(class)
   return time and class.account.name, time
 end
 
+local function kinds_held_until(class, tenant, of_tenant)
+  if class.mode ~= <Mode.MERGED> then return machine.held_until(of_tenant, class.kind) end
+  if machine.next_task(class, tenant) then return end
+  return select(2, machine.first_unheld_front(class, tenant, of_tenant))
+end
+
 function machine.front(class)
   while true do
     local turn, tenant, entry = first(class.turns)
@@ -17,7 +23,8 @@ function machine.front(class)
       if is_grant and blocked(account('<Key.TENANT_LIMIT>' .. tenant)) then limit = nil end
       if limit then return hold(limit, time, turn, class.key) end
       if effort <= 0 then return turn, tenant end
-      time = blocked(account('<Key.TENANT_LIMIT>' .. tenant))
+      local of_tenant = account('<Key.TENANT_LIMIT>' .. tenant)
+      time = blocked(of_tenant) or of_tenant.holds and kinds_held_until(class, tenant, of_tenant)
       if not time and (class.mode ~= <Mode.MERGED> or machine.next_task(class, tenant)) then return turn, tenant end
       effort = effort - <EFFORT_PER_HELD_QUEUE>
       remove(entry, class.turns)
@@ -47,4 +54,17 @@ function machine.use_turn(class, tenant)
   remove(turn_of(each), class.turns)
   each.turn, each.used = stamp(), 0
   insert(turn_of(each), class.turns, true)
+end
+
+function machine.return_turn(task)
+  if task.state ~= <State.Ready> then return end
+  local own = queue_of(task).class
+  for _, class in ipairs({ own, unpack(extension.epoch > 0 and machine.covering(own) or {}) }) do
+    local each = queue(class, task.spec.tenant)
+    if each.size > 0 and each.turn > task.order then
+      if each.held == 0 then remove(turn_of(each), class.turns) end
+      each.turn, each.is_changed = task.order, true
+      if each.held == 0 then insert(turn_of(each), class.turns) end
+    end
+  end
 end

@@ -122,6 +122,7 @@ impl Forms {
         match (name, kind) {
             // What other languages give by themselves.
             ("untold", _) if self.language != Language::Rust => None,
+            (_, "Origin") => (self.language == Language::Rust).then(|| Some("handler".into())),
             ("codec", _) => self.language.takes_lists().then(|| Some(with.codec.into())),
             ("compare", _) => Some(Some(self.read(kind, args.get("when").unwrap_or(&json!([])), with))),
             (_, "Start") if self.language == Language::Go => {

@@ -1,13 +1,14 @@
-//! The guard of a workflow's writes.
+//! The guard of the writes of a workflow, and of a run with output.
 //!
 //! A failover can lose the last writes of a run, and keep its claim. Without a guard the engine would accept the next write, and each
-//! replay would then find a stored call behind one that is missing.
+//! replay would then find a stored call behind one that is missing. Or the task would end with a gap in its output.
 
 use bytes::Bytes;
 
 use super::Journal;
-use crate::pool::command::{Claim, Command, Guarded, Record, Reply};
+use crate::pool::command::{Claim, Command, Guarded, Reply};
 use crate::pool::keys::{Fields, part};
+use crate::pool::output::page_part;
 use crate::pool::wire::Wire;
 
 /// A part that the engine has acknowledged, and how its value begins.
@@ -17,22 +18,16 @@ pub(super) struct LastWrite {
     prefix: Bytes,
 }
 
-/// The claim of a command that a replay depends on.
+/// The claim of a command that a replay or a reader depends on.
 fn claim_of(command: &Command) -> Option<&Claim> {
     match command {
         Command::Write(write) => {
             let is_replayed = write.part.starts_with(part::EVENTS) || write.part == part::COMPENSATES;
             is_replayed.then_some(&write.claim)
         }
-        _ => record_of(command).map(|record| &record.claim),
-    }
-}
-
-fn record_of(command: &Command) -> Option<&Record> {
-    match command {
-        Command::Record(record) => Some(record),
-        Command::Call(call) | Command::CallDetached(call) => Some(&call.record),
-        _ => None,
+        Command::Append(append) => Some(&append.claim),
+        Command::End(end) => Some(&end.claim),
+        _ => command.record().map(|record| &record.claim),
     }
 }
 
@@ -52,10 +47,11 @@ impl Journal {
 
     /// Takes in the reply to a write of the run.
     pub fn note_reply(&mut self, command: &Command, reply: &Reply) {
-        if !self.is_workflow || claim_of(command).is_none() {
-            return;
-        }
-        let last_write = match (command, record_of(command), reply) {
+        let last_write = match (command, command.record(), reply) {
+            (Command::Append(append), _, Reply::Done(())) => {
+                LastWrite { part: page_part(append.generation, append.number).into(), prefix: Bytes::new() }
+            }
+            _ if !self.is_workflow || claim_of(command).is_none() => return,
             (Command::Write(write), _, Reply::Done(())) => {
                 LastWrite { part: write.part.clone(), prefix: Bytes::new() }
             }

@@ -41,7 +41,7 @@ impl Replay {
         hash::stable(&match own_id {
             Some(id) => identity.name(id),
             // A loop that goes on at a cursor skips earlier calls, which may have had the same payload.
-            None => identity.number(self.cursor.unwrap_or(0)).number(hash::stable(payload)),
+            None => identity.number(self.cursor()).number(hash::stable(payload)),
         })
     }
 

@@ -7,6 +7,7 @@ use ponos_model::hash;
 
 use super::Replay;
 use super::events::{Event, LoggedLine};
+use crate::pool::keys::SEPARATOR;
 
 /// How many lines of one task are remembered.
 const MAX_LINES: usize = 1_000;
@@ -33,6 +34,14 @@ impl Lines {
     }
 }
 
+fn spend_line(budget: &str) -> LoggedLine {
+    // No text has the separator.
+    LoggedLine {
+        text_hash: hash::stable(&[&[SEPARATOR], budget.as_bytes()].concat()),
+        is_beside_function: false,
+    }
+}
+
 impl Replay {
     /// Returns whether a line has to be written. `is_replaying`: an earlier run has got further than this one.
     pub fn is_new_line(&mut self, text: &str, is_beside_function: bool, is_replaying: bool) -> bool {
@@ -48,6 +57,16 @@ impl Replay {
             lines.count += 1;
         }
         !is_replaying
+    }
+
+    /// Returns whether an earlier run has made this spend outside of its steps, before it was suspended.
+    pub fn take_spend(&mut self, budget: &str) -> bool {
+        self.lines.take(spend_line(budget))
+    }
+
+    /// Notes such a spend of a run that is being suspended. It is stored as a line, which release 0.4.0 can read.
+    pub fn note_spend(&mut self, budget: &str) {
+        self.events.push(Event::Logged(spend_line(budget)));
     }
 
     /// Whether it has lines that are no events yet.

@@ -17,6 +17,10 @@ impl Machine<'_> {
         self.store.get(Table::Limits, name).map(|bytes| Bounds::decode(bytes).unwrap_or(paused))
     }
 
+    pub(crate) fn is_limited(&self, name: &[u8]) -> bool {
+        self.bounds(name).is_some() || !self.holds(name).is_empty()
+    }
+
     pub(crate) fn is_paused(&self, name: &[u8]) -> bool {
         self.store.get(Table::Limits, &keys::pause(name)).is_some()
     }
@@ -63,6 +67,10 @@ impl Machine<'_> {
 
     /// Until when a limit blocks starts, if it does. [`NEVER`] means until a task ends, or the limit changes.
     pub(crate) fn blocked(&self, name: &[u8]) -> Option<u64> {
+        self.blocked_without_holds(name).max(self.held_until(name, ""))
+    }
+
+    fn blocked_without_holds(&self, name: &[u8]) -> Option<u64> {
         if self.is_paused(name) {
             return Some(NEVER);
         }
@@ -93,13 +101,17 @@ impl Machine<'_> {
             return CONFLICT;
         }
         self.store.set(Table::Limits, name, stored);
-        // A slow rate must not delay the faster one that replaces it.
+        self.cap_next_start(name);
+        include(&mut self.freed, name);
+        DONE
+    }
+
+    /// A slow rate must not delay the faster one that replaces it, and neither must a hold that has ended.
+    pub(crate) fn cap_next_start(&mut self, name: &[u8]) {
         let rate = self.bounds(name).filter(|bounds| bounds.interval > 0);
         let latest = rate.map_or(0, |rate| self.now * 1_000 + rate.interval + rate.tolerance);
         let account = self.account(name);
         self.set_account(name.to_vec(), Account { next: account.next.min(latest), ..account });
-        include(&mut self.freed, name);
-        DONE
     }
 
     /// Releases what waits for the limits that were freed. Returns those limits.
@@ -110,6 +122,7 @@ impl Machine<'_> {
     }
 
     fn release(&mut self, name: &[u8]) {
+        self.end_holds(name, self.now);
         let is_key = name.first() == Some(&keys::letter::KEY_LIMIT);
         let prefix = if is_key { keys::held(name) } else { keys::holds(name) };
         // The tasks of a key that cannot start would all be held again.

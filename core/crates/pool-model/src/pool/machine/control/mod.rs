@@ -1,5 +1,7 @@
-//! Limits, and the commands of an operator.
+//! Limits, budgets and holds, and the commands of an operator.
 
+pub(super) mod budgets;
+pub(super) mod holds;
 pub(super) mod limits;
 pub(super) mod moves;
 pub(super) mod operator;

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 
+use crate::pool::NEVER;
 use crate::pool::command::Report;
 use crate::pool::keys;
 use crate::pool::machine::{CONFLICT, DONE, FENCED, Machine, NOT_FOUND, Reply, Table, include};
@@ -14,6 +15,9 @@ impl Machine<'_> {
             return self.pause_schedule(name, paused);
         }
         self.store.set(Table::Limits, &keys::pause(name), paused.then(Bytes::new));
+        if !paused {
+            self.end_holds(name, NEVER);
+        }
         include(&mut self.freed, name);
         DONE
     }

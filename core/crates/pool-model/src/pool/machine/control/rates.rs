@@ -47,6 +47,7 @@ impl Machine<'_> {
             let next = account.next.max(self.now * 1_000) + rate.interval;
             self.set_account(name, Account { next, ..account });
         }
+        self.pace_start(task);
         task.head.starts = task.head.starts.saturating_add(1);
     }
 

@@ -207,7 +207,7 @@ impl Machine<'_> {
             renumber(&mut signals);
         }
         self.clear_step_failure(&task, None);
-        let lasting = [part::COMPENSATES, part::DEAD_LETTER]
+        let lasting = [part::COMPENSATES, part::DEAD_LETTER, part::PUBLISHED]
             .map(|name| (name, self.get(&keys::parts(&task).then(name))));
         // Parts and links to children belong to the order, so a new one drops them.
         self.collect(&keys::parts(&task));

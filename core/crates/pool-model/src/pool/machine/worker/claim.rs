@@ -82,7 +82,7 @@ impl Machine<'_> {
                 capacity.tasks = if class.mode == SUSPECTS { 0 } else { capacity.tasks - 1 };
             }
             // The turns of a limited kind order its suspended queues.
-            if candidates[at].class.is_merged() && self.bounds(&keys::kind_limit(&*class.kind)).is_some() {
+            if candidates[at].class.is_merged() && self.is_limited(&keys::kind_limit(&*class.kind)) {
                 self.use_turn(&class, &tenant);
             }
             for each in &candidates {

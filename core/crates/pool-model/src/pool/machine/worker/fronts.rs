@@ -4,7 +4,7 @@
 //! meets it while the limit of its kind blocks it. The suspended queues of a class either wait for that limit or are being resumed:
 //! one before each start, and all before a worker rests. So a limit that is often full does not move all of them each time.
 
-use crate::pool::constants::EFFORT_PER_HELD_QUEUE;
+use crate::pool::constants::{EFFORT_PER_HELD_QUEUE, PAGE_ENTRIES};
 use crate::pool::keys::{self, Class, Fields, Key, merged};
 use crate::pool::machine::{Machine, include};
 use crate::pool::records::{Queue, Share};
@@ -23,7 +23,7 @@ pub(crate) struct Front {
 
 impl Machine<'_> {
     /// The merged classes that cover a class.
-    fn covering(&self, class: &[u8]) -> Vec<Class> {
+    pub(crate) fn covering(&self, class: &[u8]) -> Vec<Class> {
         let class = self.is_merged().then(|| Class::parse(class)).flatten();
         let Some(class) = class.filter(|class| class.mode == 0) else { return Vec::new() };
         if let Some(worker) = class.worker {
@@ -57,7 +57,14 @@ impl Machine<'_> {
     ) {
         self.store.insert(self.front_entry(merged, class, tenant, task));
         let key = self.queue_key(merged, tenant);
-        if self.record::<Queue>(&key).is_none() {
+        let queue = self.record::<Queue>(&key);
+        // The tenant may have lost its turn because of holds for other kinds.
+        if queue.as_ref().is_some_and(|queue| queue.held)
+            && !self.holds(&keys::tenant_limit(tenant)).is_empty()
+        {
+            include(&mut self.freed, &keys::tenant_limit(tenant));
+        }
+        if queue.is_none() {
             let turn = resumed.map_or_else(|| self.stamp(), |queue| queue.turn);
             let used = resumed.map_or(0, |queue| queue.used);
             self.store.insert(self.turns_key(merged).number(turn).then(tenant));
@@ -88,23 +95,42 @@ impl Machine<'_> {
         }
     }
 
-    /// The next task of a tenant in a class. In a merged class, queues whose kind is blocked are suspended on the way.
+    /// The next task of a tenant in a class, of the kinds that are not held for it. In a merged class, queues whose kind is blocked
+    /// are suspended on the way.
     pub(crate) fn next_task(&mut self, candidate: &Class, tenant: &str) -> Option<Front> {
+        let limit = keys::tenant_limit(tenant);
         if !candidate.is_merged() {
             let (rank, id) = self.first(&keys::queue(&candidate.key, tenant))?;
-            return Some(Front { rank, class: candidate.clone(), id });
+            let is_held = self.held_until(&limit, &candidate.kind).is_some();
+            return (!is_held).then(|| Front { rank, class: candidate.clone(), id });
         }
-        let fronts = self.fronts_key(candidate, tenant);
         loop {
-            let (rank, rest) = self.first(&fronts)?;
-            let class = Class::parse(&rest)?;
-            if self.blocked(&keys::kind_limit(&*class.kind)).is_none() {
-                return Some(Front { rank, id: rest[class.key.len()..].to_vec(), class });
+            let mut fronts = self.first_fronts(candidate, tenant).into_iter();
+            let front = fronts.find(|front| self.held_until(&limit, &front.class.kind).is_none())?;
+            if self.blocked(&keys::kind_limit(&*front.class.kind)).is_none() {
+                return Some(front);
             }
             self.effort -= EFFORT_PER_HELD_QUEUE;
-            self.store.remove(&fronts.clone().number(rank).then(rest));
-            self.suspend(candidate, &class, tenant);
+            self.store.remove(&self.front_entry(
+                candidate,
+                &front.class.key,
+                tenant,
+                (front.rank, &front.id),
+            ));
+            self.suspend(candidate, &front.class, tenant);
         }
+    }
+
+    /// The first front of a tenant; a page of them if it has holds.
+    pub(crate) fn first_fronts(&self, merged: &Class, tenant: &str) -> Vec<Front> {
+        let prefix = self.fronts_key(merged, tenant);
+        let count = if self.holds(&keys::tenant_limit(tenant)).is_empty() { 1 } else { PAGE_ENTRIES };
+        let front = |entry: &Key| {
+            let (rank, rest) = keys::split(&prefix, entry);
+            let class = Class::parse(rest)?;
+            Some(Front { rank, id: rest[class.key.len()..].to_vec(), class })
+        };
+        self.page(&prefix, count).iter().filter_map(front).collect()
     }
 
     fn suspended_key(&self, merged: &Class, class: &Class) -> Key {

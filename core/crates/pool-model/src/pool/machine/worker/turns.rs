@@ -5,7 +5,7 @@ use crate::pool::NEVER;
 use crate::pool::constants::EFFORT_PER_HELD_QUEUE;
 use crate::pool::keys::{self, Class, Fields, Key, merged};
 use crate::pool::machine::Machine;
-use crate::pool::records::Queue;
+use crate::pool::records::{Queue, State};
 use crate::pool::wire::Wire;
 
 impl Machine<'_> {
@@ -53,7 +53,7 @@ impl Machine<'_> {
             }
             let tenant = keys::text(&name);
             let limit = keys::tenant_limit(&name);
-            let blocked = self.blocked(&limit);
+            let blocked = self.blocked(&limit).or_else(|| self.kinds_held_until(class, &tenant));
             if blocked.is_none() && (!class.is_merged() || self.next_task(class, &tenant).is_some()) {
                 return Some((turn, name));
             }
@@ -67,6 +67,38 @@ impl Machine<'_> {
                 }
                 None => self.delete_listed(&key),
             }
+        }
+    }
+
+    /// If a tenant has only tasks in a class whose kinds are held for it: when the first of them may start.
+    fn kinds_held_until(&mut self, class: &Class, tenant: &str) -> Option<u64> {
+        let limit = keys::tenant_limit(tenant);
+        if !class.is_merged() {
+            return self.held_until(&limit, &class.kind);
+        }
+        if self.holds(&limit).is_empty() || self.next_task(class, tenant).is_some() {
+            return None;
+        }
+        self.first_fronts(class, tenant)
+            .iter()
+            .filter_map(|front| self.held_until(&limit, &front.class.kind))
+            .min()
+    }
+
+    /// Undoes the loss of a turn to a task that was sent back. Otherwise the same tenant could be refused in each round.
+    pub(crate) fn return_turn(&mut self, id: &str) {
+        let Some(task) = self.task(id).filter(|task| task.head.state == State::Ready) else { return };
+        let own = Class::key_of(&task);
+        let tenant = &*task.spec.tenant;
+        let turn = task.head.order;
+        for class in Class::parse(&own).into_iter().chain(self.covering(&own)) {
+            let key = self.queue_key(&class, tenant);
+            let Some(queue) = self.record::<Queue>(&key).filter(|queue| queue.turn > turn) else { continue };
+            if !queue.held {
+                self.store.remove(&self.turns_key(&class).number(queue.turn).then(tenant));
+                self.store.insert(self.turns_key(&class).number(turn).then(tenant));
+            }
+            self.put(&key, Queue { turn, ..queue }.encode());
         }
     }
 

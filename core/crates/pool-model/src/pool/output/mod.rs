@@ -1,0 +1,124 @@
+//! The output of a task, and the values that it publishes.
+//!
+//! Output is a list of chunks of text. It is stored as numbered pages, which are never changed. A page replaces the chunks from its
+//! [`start`](Page::start) on, so a page that starts before the end of the list discards the rest. When pages take far more space than
+//! their chunks, the writer begins a new *generation* with one page that has them all.
+//!
+//! Guarantee: a reader that applies its items in order has the stored list, from any cursor. A cursor has a hash of the chunks before
+//! it, so that also holds after the engine has lost pages.
+
+pub mod reader;
+#[cfg(test)]
+mod tests;
+pub mod writer;
+
+use bytes::Bytes;
+use ponos_model::hash;
+use smol_str::SmolStr;
+
+use super::keys::{Fields, Key, part};
+use super::wire::structs;
+
+/// How many bytes the output of a task may have. Discarded chunks do not count.
+pub const MAX_OUTPUT_BYTES: usize = 4 << 20;
+
+/// What each chunk counts for beside its text and the name of its step.
+pub const CHUNK_OVERHEAD_BYTES: usize = 8;
+
+/// How many bytes the published values of a task may have, with their names.
+pub const MAX_PUBLISHED_BYTES: usize = 64 << 10;
+
+/// The published values of a task, sorted by name.
+pub type Published = Vec<(SmolStr, Bytes)>;
+
+structs! {
+    /// The place in a handler at which a chunk was written.
+    pub struct Source {
+        /// Whether it is inside a step.
+        pub is_step: bool,
+        /// The name of that step.
+        pub step: SmolStr,
+        /// Outside of steps: the [cursor](crate::pool::durable::replay::Replay::cursor) of the handler.
+        pub cursor: u64,
+    }
+
+    /// Chunks in a row with one source.
+    pub struct Passage {
+        /// Their source.
+        pub source: Source,
+        /// Their texts.
+        pub texts: Vec<Bytes>,
+    }
+
+    /// Says that the chunks outside of steps so far stay, if a checkpoint is stored. It is written just before that checkpoint.
+    pub struct Mark {
+        /// How many such chunks there are.
+        pub chunks: u32,
+        /// The name of the checkpoint.
+        pub checkpoint: SmolStr,
+        /// The hash of the value that the checkpoint must have, if that can be replaced; otherwise 0.
+        pub value_hash: u64,
+        /// Whether the run was suspended here, at a checkpoint that it had reached before.
+        pub is_suspension: bool,
+    }
+
+    /// One write of output.
+    pub struct Page {
+        /// The fence of the run that has written it.
+        pub fence: u64,
+        /// The index of its first chunk.
+        pub start: u32,
+        /// The hash of the chunks before that.
+        pub hash: u64,
+        /// The index of its first mark.
+        pub first_mark: u32,
+        /// Its marks.
+        pub marks: Vec<Mark>,
+        /// Its chunks.
+        pub passages: Vec<Passage>,
+    }
+}
+
+impl Page {
+    /// Its chunks, each with the hash of the list up to its end.
+    fn chunks(&self) -> impl Iterator<Item = Chunk> {
+        let texts =
+            self.passages.iter().flat_map(|passage| passage.texts.iter().map(|text| (&passage.source, text)));
+        texts.scan(self.hash, |hash, (source, text)| {
+            let chunk = Chunk::behind(*hash, source.clone(), text.clone());
+            *hash = chunk.hash;
+            Some(chunk)
+        })
+    }
+}
+
+#[derive(Clone, Debug)]
+struct Chunk {
+    source: Source,
+    text: Bytes,
+    /// Of the list up to the end of this chunk.
+    hash: u64,
+}
+
+impl Chunk {
+    fn behind(hash: u64, source: Source, text: Bytes) -> Self {
+        let hash = hash::stable(&Key::new().number(hash).name(&*source.step).then(&text));
+        Self { source, text, hash }
+    }
+
+    fn bytes(&self) -> usize {
+        CHUNK_OVERHEAD_BYTES + self.source.step.len() + self.text.len()
+    }
+}
+
+/// What the names of the pages of a generation begin with.
+#[must_use]
+pub fn pages_part(generation: u32) -> Key {
+    part::OUTPUT_PAGE.to_vec().number(generation.into())
+}
+
+/// The name of the part with a page.
+#[must_use]
+pub fn page_part(generation: u32, number: u32) -> Key {
+    pages_part(generation).number(number.into())
+}

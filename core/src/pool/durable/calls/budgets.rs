@@ -1,0 +1,345 @@
+//! A handler spends a budget, settles the true cost, or holds its kind or tenant.
+//!
+//! A refused spend sends the task back to its queue, and holds the tasks like it. If a new run would repeat work that has cost
+//! something, the handler waits in its worker instead, and lends its permit.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use ponos_base::time;
+use ponos_macros::boxed;
+use ponos_model::error::{Error, ErrorKind, Result, quoted};
+use ponos_pool_model::pool::command::{Command, Reply, Settle, Spend, Spent};
+use ponos_pool_model::pool::control::budget::{DueHold, MAX_UNITS, Spender};
+use ponos_pool_model::pool::control::hold::TimedHold;
+use ponos_pool_model::pool::durable::replay::CallId;
+use ponos_pool_model::pool::inspect::why::BudgetWait;
+use ponos_pool_model::pool::keys::{self, Key, part};
+use ponos_pool_model::pool::task::Outcome;
+use ponos_pool_model::pool::wire::Wire;
+
+use crate::pool::control::budgets::LONGEST_PERIOD;
+use crate::pool::durable::ordering::Written;
+use crate::pool::durable::origin::Origin;
+use crate::pool::durable::state::Receipt;
+use crate::pool::options::check_name;
+use crate::pool::worker::job::Job;
+use crate::pool::worker::lending::LentPermit;
+use crate::pool::worker::run::Run;
+
+/// A handler that waits asks again after this time, or after an eighth of its wait so far. Others may have settled below their estimates.
+const MIN_ASK_INTERVAL: Duration = Duration::from_secs(1);
+
+/// How many spends of a run can still be settled.
+const MAX_OPEN_RECEIPTS: usize = 10_000;
+
+/// Counts a try as one that has asked to go back to the queue, until it is dropped.
+struct Refusal<'a> {
+    run: &'a Run,
+    call: Option<CallId>,
+}
+
+impl<'a> Refusal<'a> {
+    fn new(run: &'a Run, call: Option<CallId>) -> Self {
+        run.durable.spends.lock().refused_tries.extend(call);
+        Self { run, call }
+    }
+}
+
+impl Drop for Refusal<'_> {
+    fn drop(&mut self) {
+        self.run.durable.spends.lock().refused_tries.retain(|other| Some(*other) != self.call);
+    }
+}
+
+impl Job {
+    /// Takes an estimate from a [budget](crate::pool::Pool::limit_budget), and returns a receipt for [`Job::settle`]. Call it just before
+    /// the request that it pays for; in a durable function, inside the step.
+    ///
+    /// If the budget is used up, the task goes back to its place in the queue without using a retry, and this fails with `Suspended`.
+    /// If the next run would repeat an earlier spend or another step, the call waits instead.
+    ///
+    /// *Errors*: `NotFound` for an unknown budget; `Invalid` for an estimate above its rate; `Suspended` and `Fenced` if this run is over:
+    /// pass these on. *Consistency*: each call counts once, and a replay does not count. An estimate that is never settled stays spent.
+    /// *Cost*: one round trip, shared with others.
+    ///
+    /// ```
+    /// # tokio::runtime::Runtime::new()?.block_on(async {
+    /// use ponos::pool::{Budget, Handlers, Job};
+    /// let pool = ponos::Ponos::open("memory://").await?.pool("chat").await?;
+    /// pool.limit_budget("tokens", Budget::new(30_000, std::time::Duration::from_secs(60))).await?;
+    /// let answer = async |job: Job| {
+    ///     let receipt = job.spend("tokens", 4_000).await?;
+    ///     job.settle(&receipt, 1_250).await
+    /// };
+    /// let _worker = pool.work(Handlers::new().on("answer", answer)).await?;
+    /// pool.enqueue("answer", "").await?.result().await?;
+    /// assert_eq!(pool.budgets().await?[0].used, 1_250);
+    /// # Ok::<(), ponos::Error>(()) })?; Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    pub async fn spend(&self, budget: &str, estimate: u64) -> Result<String> {
+        self.spend_from(Origin::in_rust(), budget, estimate).await
+    }
+
+    #[doc(hidden)]
+    pub async fn spend_from(&self, origin: Origin, budget: &str, estimate: u64) -> Result<String> {
+        let spent =
+            self.in_turn(Written("spend", budget.as_bytes()), self.spend_once(origin, budget, estimate));
+        spent.await.map_err(|error| error.at("job.spend", self.kind()))
+    }
+
+    #[boxed]
+    async fn spend_once(&self, origin: Origin, budget: &str, estimate: u64) -> Result<String> {
+        check_name("the budget", budget)?;
+        let is_replaying = self.is_replaying();
+        self.check_run()?;
+        let call = self.try_of(origin)?.map(|(call, _)| call);
+        let is_stored = call.is_none() && self.run.journal().replay.take_spend(budget);
+        let mut receipt = None;
+        if call.is_some() || !(is_stored || is_replaying) {
+            let _no_suspension = self.work(budget)?;
+            let slot = self.until_granted(call, budget, estimate).await?;
+            receipt = Some(Receipt { budget: budget.into(), slot, estimate });
+        }
+        let spends = &mut *self.run.durable.spends.lock();
+        spends.count += 1;
+        match call {
+            Some(call) => spends.paid_tries.push(call),
+            None if is_stored || self.run.task.is_resident() => {}
+            None => {
+                spends.outside_steps.push(budget.into());
+                spends.has_unsaved_spend |= receipt.is_some();
+            }
+        }
+        spends.receipts.extend(receipt.map(|receipt| (spends.count, receipt)));
+        if spends.receipts.len() > MAX_OPEN_RECEIPTS {
+            spends.receipts.pop_first();
+        }
+        Ok(format!("{}-{}", self.fence(), spends.count))
+    }
+
+    /// Returns the slot that counts the spend.
+    async fn until_granted(&self, call: Option<CallId>, budget: &str, cost: u64) -> Result<u64> {
+        let began = time::now();
+        let _refusal = Refusal::new(&self.run, call);
+        let mut lent_permit = None;
+        let mut wait = BudgetWait { fence: self.fence(), budget: budget.into(), ..BudgetWait::default() };
+        let slot = loop {
+            let goes_back = self.loses_nothing_by_stopping();
+            let Spent { slot, due, is_of_tenant, holds } = self.ask_budget(budget, cost, goes_back).await?;
+            if slot > 0 {
+                break slot;
+            }
+            self.store_holds(holds).await;
+            // The other tenants of a call must not wait for this one's budget.
+            if (goes_back && self.loses_nothing_by_stopping()) || (is_of_tenant && self.run.shares_call()) {
+                return Err(self.go_back());
+            }
+            if wait.due != due {
+                wait = BudgetWait { is_of_tenant, due, ..wait };
+                self.write_part(part::BUDGET_WAIT, wait.encode()).await?;
+            }
+            lent_permit
+                .get_or_insert_with(|| LentPermit::new(self.runner.clone(), self.run.owner_of_permit()));
+            let left = Duration::from_millis(due.saturating_sub(self.engine_time()).max(1));
+            tokio::select! {
+                biased;
+                () = self.cancelled() => {}
+                () = time::sleep(left.min(MIN_ASK_INTERVAL.max(time::since(began) / 8))) => {}
+            }
+            self.check_wanted()?;
+        };
+        if wait.due > 0 {
+            self.write_part(part::BUDGET_WAIT, BudgetWait::default().encode()).await?;
+        }
+        Ok(slot)
+    }
+
+    async fn ask_budget(&self, budget: &str, cost: u64, goes_back: bool) -> Result<Spent> {
+        let pool = &self.runner.supervisor.pool;
+        let fence = if goes_back { 0 } else { self.fence() };
+        let spender = Spender { part: self.runner.index as u32, kind: self.kind().into(), fence };
+        let token = pool.shared.new_token();
+        let tenant = self.tenant().into();
+        let cost = cost.min(MAX_UNITS + 1);
+        let spend = Arc::new(Command::Spend(Spend { token, budget: budget.into(), tenant, cost, spender }));
+        let ask = || pool.apply_to_budget(&self.runner.pool, budget, spend.clone());
+        let answer = if goes_back { ask().await } else { self.retry_outages(ask).await };
+        match answer {
+            Ok(Reply::Spent(spent)) => Ok(spent),
+            Ok(_) => Err(Error::internal("the engine has not answered the spend")),
+            // A handler would take this for a failure of its own work.
+            Err(error) if error.is_outage() => {
+                self.run.stop_call(&Outcome::Postponed(time::whole_ms(MIN_ASK_INTERVAL)), false);
+                Err(crate::pool::durable::suspension::suspended())
+            }
+            Err(error) if error.kind() == ErrorKind::Limited => Err(Error::invalid(format!(
+                "an estimate of {cost} is more than the budget {} allows in a whole period: split the work, or raise the budget",
+                quoted(budget)
+            ))),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// A hold that is not stored only lets more tasks ask the budget.
+    async fn store_holds(&self, holds: Vec<DueHold>) {
+        let parts = self.runner.supervisor.pool.members();
+        let store = async |DueHold { part, limit, hold }: DueHold| {
+            let Some(part) = parts.get(part as usize) else { return };
+            if let Err(error) = part.shared.apply(Command::Hold((limit, hold))).await {
+                tracing::debug!(%error, "a hold of a budget was not stored");
+            }
+        };
+        join_all(holds.into_iter().map(store)).await;
+    }
+
+    /// Whether no step would be cut short, and no spend repeated, if the task ran again.
+    fn loses_nothing_by_stopping(&self) -> bool {
+        let running = self.running_tries();
+        let has_paid_work = |run: &Arc<Run>| {
+            let spends = run.durable.spends.lock();
+            spends.has_unsaved_spend || running.iter().any(|(call, _)| spends.paid_tries.contains(call))
+        };
+        !self.run.task.is_resident()
+            && self.are_all_steps_refused()
+            && !self.run.runs_of_call().iter().any(has_paid_work)
+    }
+
+    fn are_all_steps_refused(&self) -> bool {
+        let running = self.running_tries();
+        let spends = self.run.durable.spends.lock();
+        running.iter().all(|(call, _)| spends.refused_tries.contains(call))
+    }
+
+    fn go_back(&self) -> Error {
+        self.run.stop_call(&Outcome::Postponed(0), true);
+        crate::pool::durable::suspension::suspended()
+    }
+
+    /// Replaces the estimate of a [spend](Job::spend) with its true cost. What that frees goes to the tasks that wait.
+    ///
+    /// *Errors*: `Invalid` for a text that is no receipt. *Consistency*: only the first call for a receipt counts, and only in the run that
+    /// has got it. If the engine cannot be reached, the estimate stays, with a warning. *Cost*: one round trip, shared with others.
+    pub async fn settle(&self, receipt: &str, cost: u64) -> Result<()> {
+        let settled = self.in_turn(Written("settle", &[]), self.settle_once(receipt, cost)).await;
+        settled.map_err(|error| error.at("job.settle", self.kind()))
+    }
+
+    #[boxed]
+    async fn settle_once(&self, receipt: &str, cost: u64) -> Result<()> {
+        let numbers =
+            receipt.split_once('-').and_then(|(fence, number)| fence.parse().ok().zip(number.parse().ok()));
+        let (fence, number): (u64, u64) = numbers.ok_or_else(|| {
+            Error::invalid(format!("{} is no receipt: give what spend has returned", quoted(receipt)))
+        })?;
+        self.note_activity();
+        let Some(run) = self
+            .run
+            .runs_of_call()
+            .into_iter()
+            .find(|run| run.task.head.fence == fence && run.has_receipt(number))
+        else {
+            return Ok(());
+        };
+        let Some(Receipt { budget, slot, estimate }) = run.durable.spends.lock().receipts.remove(&number)
+        else {
+            return Ok(());
+        };
+        let pool = &self.runner.supervisor.pool;
+        let token = pool.shared.new_token();
+        let tenant = run.task.spec.tenant.clone();
+        let settle =
+            Settle { token, budget: budget.clone(), tenant, slot, estimate, cost: cost.min(MAX_UNITS) };
+        match pool.apply_to_budget(&self.runner.pool, &budget, Arc::new(Command::Settle(settle))).await {
+            Ok(Reply::Spent(spent)) => self.store_holds(spent.holds).await,
+            Ok(_) => {}
+            // The request is paid for, so an error here must not make the handler repeat it.
+            Err(error) => {
+                tracing::warn!(id = ?self.id(), ?budget, %error, "a spend was not settled, and keeps its estimate");
+            }
+        }
+        Ok(())
+    }
+
+    /// Keeps all tasks of its kind queued for this time, as `Retry-After` asks. This task goes back to its place in the queue without
+    /// using a retry, so the call ends with `Suspended`. Other steps that run may finish first. [`Pool::resume`](crate::pool::Pool::resume) ends a hold early.
+    ///
+    /// *Errors*: always one, to be passed on. `Invalid` for a resident, or for over 366 days. *Cost*: one round trip.
+    pub async fn hold_kind(&self, time: Duration) -> Result<()> {
+        self.hold_kind_from(Origin::in_rust(), time).await
+    }
+
+    /// As [`Job::hold_kind`], for all tasks of its tenant.
+    pub async fn hold_tenant(&self, time: Duration) -> Result<()> {
+        self.hold_tenant_from(Origin::in_rust(), time).await
+    }
+
+    #[doc(hidden)]
+    pub async fn hold_kind_from(&self, origin: Origin, time: Duration) -> Result<()> {
+        let held = self.hold(origin, keys::kind_limit(self.kind()), time).await;
+        held.map_err(|error| error.at("job.hold_kind", self.kind()))
+    }
+
+    #[doc(hidden)]
+    pub async fn hold_tenant_from(&self, origin: Origin, time: Duration) -> Result<()> {
+        let held = self.hold(origin, keys::tenant_limit(self.tenant()), time).await;
+        held.map_err(|error| error.at("job.hold_tenant", self.kind()))
+    }
+
+    #[boxed]
+    async fn hold(&self, origin: Origin, limit: Key, time: Duration) -> Result<()> {
+        if self.run.task.is_resident() {
+            return Err(Error::invalid("a resident cannot go back to a queue: let it wait in its handler"));
+        }
+        if time > LONGEST_PERIOD {
+            return Err(Error::invalid(format!(
+                "a hold of {time:?} is over 366 days: give the time to wait, not a date"
+            )));
+        }
+        self.note_activity();
+        self.check_run()?;
+        let _refusal = Refusal::new(&self.run, self.try_of(origin)?.map(|(call, _)| call));
+        let _no_suspension = self.work("")?;
+        let until = self.engine_time() + time::whole_ms(time);
+        let hold = Command::Hold((limit.clone().into(), TimedHold::until(until)));
+        let stored = self.runner.supervisor.pool.apply_under(&limit, hold).await;
+        loop {
+            let changed = self.run.durable.wakers.work.notified();
+            self.check_wanted()?;
+            if self.are_all_steps_refused() {
+                break;
+            }
+            tokio::select! {
+                biased;
+                () = self.cancelled() => {}
+                () = changed => {}
+            }
+        }
+        if let Err(error) = stored {
+            tracing::warn!(id = ?self.id(), kind = ?self.kind(), %error, "a hold was not stored in all parts, so the task is postponed");
+            self.run.stop_call(&Outcome::Postponed(until.saturating_sub(self.engine_time())), false);
+        }
+        Err(self.go_back())
+    }
+}
+
+impl Run {
+    fn has_receipt(&self, number: u64) -> bool {
+        self.durable.spends.lock().receipts.contains_key(&number)
+    }
+
+    /// Stops its handler, and ends each task that the handler has with this outcome.
+    fn stop_call(self: &Arc<Self>, outcome: &Outcome, keeps_turn: bool) {
+        for run in self.runs_of_call() {
+            run.control.send_modify(|control| control.keeps_turn = keeps_turn);
+            run.stop(outcome.clone());
+        }
+    }
+
+    /// A replay may not know from its checkpoints that it is before these spends.
+    pub(in crate::pool::durable) fn note_spends_before_suspension(&self) {
+        let budgets = std::mem::take(&mut self.durable.spends.lock().outside_steps);
+        budgets.iter().for_each(|budget| self.journal().replay.note_spend(budget));
+    }
+}

@@ -1,0 +1,426 @@
+//! Many tasks in one call of a handler.
+//!
+//! Each task keeps its own run, with its claim, fence and end, but takes no permit. The call has the permit, and a run of its own that
+//! the language sees. A call that fails as a whole gives up none of several tasks. Their retries share ever smaller calls, and the last
+//! attempt is alone. So only a bad task becomes a dead letter.
+
+use std::collections::BTreeMap;
+use std::pin::pin;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock, Weak};
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures_util::future::{join_all, select_all};
+use parking_lot::Mutex;
+use ponos_base::time;
+use ponos_base::time::settable::Busy;
+use ponos_handler::{Condition, Host, Permit, first_line};
+use ponos_model::error::{Error, Result};
+use ponos_model::handler::call::{CancelLevel, Interrupt, Stage, Terms, must_stop};
+use tokio::sync::{Notify, oneshot};
+
+use super::done::Done;
+use super::job::Job;
+use super::run::{Run, SharedRun};
+use super::runner::Runner;
+use crate::pool::KindOptions;
+
+/// For how long tasks are gathered unless the kind says it.
+const DEFAULT_GATHER_TIME: Duration = Duration::from_millis(50);
+
+/// For how much longer a call waits for tasks that are known to be ready. It takes several syncs to claim a hundred.
+const MAX_CATCH_UP_TIME: Duration = Duration::from_secs(1);
+
+/// Each failure of a task divides the size of its calls by this.
+const SHRINK_FACTOR: usize = 4;
+
+const NOT_FOR_MANY: &str =
+    "its kind has the option together, so its handler has to be one for many tasks: see `many`";
+
+type End = Result<Done, String>;
+
+/// What the tasks of one call have in common.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Shape {
+    version: u32,
+    time_limit: Option<u64>,
+    /// The most tasks of the call.
+    size: usize,
+}
+
+/// A task that waits for the end of its call.
+struct Member {
+    job: Job,
+    end: oneshot::Sender<End>,
+}
+
+/// The tasks of a call that has not been queued yet.
+struct Gathering {
+    /// Tells it from a later one with the same shape.
+    number: usize,
+    members: Vec<Member>,
+    close: oneshot::Sender<Vec<Member>>,
+}
+
+/// Collects the tasks of one kind.
+pub(crate) struct Gatherer {
+    pub(super) together: usize,
+    time: Duration,
+    open: Mutex<BTreeMap<Shape, Gathering>>,
+    opened: AtomicUsize,
+    /// How many claimed tasks no handler has got, and how many of those are in no queued call yet.
+    unstarted: Arc<AtomicUsize>,
+    unqueued: Arc<AtomicUsize>,
+    /// A sync has been answered, or a task has joined.
+    pub(super) progress: Notify,
+}
+
+/// Is counted until it is dropped.
+struct Counted(Arc<AtomicUsize>);
+
+impl Counted {
+    fn new(count: &Arc<AtomicUsize>) -> Self {
+        count.fetch_add(1, Ordering::Relaxed);
+        Self(count.clone())
+    }
+}
+
+impl Drop for Counted {
+    fn drop(&mut self) {
+        self.0.fetch_sub(1, Ordering::Relaxed);
+    }
+}
+
+/// What a run has to do with a call for many tasks.
+#[derive(Default)]
+pub(crate) enum Together {
+    #[default]
+    No,
+    /// It is the run of one of the tasks.
+    Task(Box<Place>),
+    /// It is the run of the call.
+    Call(Box<SharedCall>),
+}
+
+pub(crate) struct Place {
+    call: OnceLock<Weak<Run>>,
+    unstarted: Mutex<Option<Counted>>,
+    unqueued: Mutex<Option<Counted>>,
+}
+
+pub(crate) struct SharedCall {
+    jobs: Vec<Job>,
+    /// Those of them that the handler has got.
+    given: OnceLock<Vec<Job>>,
+    /// One for each of those.
+    ends: Mutex<Option<Vec<End>>>,
+}
+
+impl Gatherer {
+    pub(super) fn of(options: &KindOptions) -> Option<Self> {
+        Some(Self {
+            together: options.together?,
+            time: options.gather.unwrap_or(DEFAULT_GATHER_TIME),
+            open: Mutex::default(),
+            opened: AtomicUsize::new(0),
+            unstarted: Arc::default(),
+            unqueued: Arc::default(),
+            progress: Notify::new(),
+        })
+    }
+
+    /// How many tasks may be claimed now. A worker fills one call at a time, and begins that only with a free permit.
+    pub(super) fn capacity(&self, free_permits: usize) -> usize {
+        let is_filling = self.unqueued.load(Ordering::Relaxed) > 0;
+        if free_permits == 0 && !is_filling {
+            return 0;
+        }
+        self.together.saturating_sub(self.unstarted.load(Ordering::Relaxed))
+    }
+
+    /// Counts a task that was just claimed.
+    pub(super) fn place(&self) -> Together {
+        Together::Task(Box::new(Place {
+            call: OnceLock::new(),
+            unstarted: Mutex::new(Some(Counted::new(&self.unstarted))),
+            unqueued: Mutex::new(Some(Counted::new(&self.unqueued))),
+        }))
+    }
+
+    fn shape_of(&self, run: &Run) -> Shape {
+        let failures = run.task.head.failures;
+        let runs_alone = run.task.suspicion().share > 0 || (failures > 0 && !run.has_retries());
+        let size = if runs_alone { 1 } else { self.together / SHRINK_FACTOR.saturating_pow(failures) };
+        Shape { version: run.task.spec.version, time_limit: run.options.time_limit, size: size.max(1) }
+    }
+
+    /// Ends the gathering with this number, unless it is full already.
+    fn close(&self, shape: Shape, number: usize) {
+        let mut open = self.open.lock();
+        if open.get(&shape).is_some_and(|gathering| gathering.number == number) {
+            open.remove(&shape).into_iter().for_each(Gathering::close);
+        }
+    }
+
+    /// Whether some claimed task has not joined a gathering yet.
+    fn has_arrivals(&self) -> bool {
+        let joined: usize = self.open.lock().values().map(|gathering| gathering.members.len()).sum();
+        self.unqueued.load(Ordering::Relaxed) > joined
+    }
+}
+
+impl Gathering {
+    fn close(self) {
+        for place in self.members.iter().filter_map(|member| member.job.run.place()) {
+            place.unqueued.lock().take();
+        }
+        drop(self.close.send(self.members));
+    }
+}
+
+impl Runner {
+    /// Waits until the call that has got this task has ended.
+    pub(super) async fn run_together(self: &Arc<Self>, gatherer: &Arc<Gatherer>, run: &Arc<Run>) -> End {
+        if run.task.is_resident() {
+            return Ok(Done::GiveUp(
+                "a resident cannot share a call: dispatch a kind without the option together".to_owned(),
+            ));
+        }
+        let (end, ended) = oneshot::channel();
+        let shape = gatherer.shape_of(run);
+        {
+            let mut open = gatherer.open.lock();
+            let gathering = open.entry(shape).or_insert_with(|| self.open_gathering(gatherer, shape));
+            gathering.members.push(Member { job: Job::new(self.clone(), run.clone()), end });
+            if gathering.members.len() == shape.size {
+                open.remove(&shape).into_iter().for_each(Gathering::close);
+            }
+        }
+        gatherer.progress.notify_waiters();
+        ended.await.unwrap_or(Ok(Done::Back(Duration::ZERO)))
+    }
+
+    fn open_gathering(self: &Arc<Self>, gatherer: &Arc<Gatherer>, shape: Shape) -> Gathering {
+        let number = gatherer.opened.fetch_add(1, Ordering::Relaxed);
+        let (close, mut closed) = oneshot::channel();
+        let terms = Terms { time_limit: shape.time_limit.map(Duration::from_millis), ..Terms::default() };
+        let permit = self.runtime.admit_under(&self.lease, terms);
+        let (runner, gatherer) = (self.clone(), gatherer.clone());
+        self.tasks.spawn(async move {
+            let members = tokio::select! {
+                biased;
+                members = &mut closed => members,
+                () = runner.until_gathered(&gatherer) => {
+                    gatherer.close(shape, number);
+                    closed.await
+                }
+            };
+            runner.make_shared_call(permit, members.unwrap_or_default()).await;
+            runner.supervisor.offer_capacity();
+        });
+        Gathering { number, members: Vec::new(), close }
+    }
+
+    /// Returns when the time to gather is over, and the tasks that were ready by then have been claimed.
+    async fn until_gathered(&self, gatherer: &Gatherer) {
+        let gathered = async {
+            time::sleep_awake(time::awake() + gatherer.time).await;
+            let give_up_at = time::awake() + MAX_CATCH_UP_TIME;
+            loop {
+                let progress = gatherer.progress.notified();
+                if !self.crew.is_claiming() && !gatherer.has_arrivals() {
+                    return;
+                }
+                tokio::select! {
+                    biased;
+                    () = progress => {}
+                    () = time::sleep_awake(give_up_at) => return,
+                }
+            }
+        };
+        tokio::select! {
+            biased;
+            () = self.runtime.until(Condition::IsClosing) => {}
+            () = gathered => {}
+        }
+    }
+
+    async fn make_shared_call(self: &Arc<Self>, permit: Permit<SharedRun>, mut members: Vec<Member>) {
+        // A task that is left out goes back to its queue, or is cancelled there.
+        members.retain(|member| member.job.stop_reason() <= Some(CancelLevel::Draining));
+        let Some(first) = members.first().map(|member| member.job.clone()) else { return };
+        let jobs: Vec<_> = members.iter().map(|member| member.job.clone()).collect();
+        let shared = SharedCall { jobs: jobs.clone(), given: OnceLock::new(), ends: Mutex::new(None) };
+        let run = Arc::new(first.run.for_call(permit.call.clone(), Together::Call(Box::new(shared))));
+        for job in &jobs {
+            job.run.place().map(|place| place.call.get_or_init(|| Arc::downgrade(&run)));
+            job.run.control.send_modify(|control| control.shares_failure = jobs.len() > 1);
+        }
+        let _busy = if run.options.time_limit.is_some() { Busy::handler() } else { Busy::library() };
+        let handler = pin!(first.runner.call_handler(&run));
+        let ended = tokio::select! {
+            biased;
+            ended = run.call.unless_interrupted(handler) => ended,
+            interrupt = until_one_is_interrupted(&run, &jobs) => Err(interrupt),
+        };
+        match ended {
+            Ok(end) => self.hand_out_ends(&run, members, &end),
+            Err(interrupt) => self.interrupt_all(&run, &jobs, interrupt).await,
+        }
+        run.control.send_modify(|control| control.is_over = true);
+    }
+
+    /// Gives each task its own end, or else that of the call.
+    fn hand_out_ends(&self, run: &Run, members: Vec<Member>, of_call: &End) {
+        let Together::Call(shared) = &run.together else { return };
+        let ends = shared.ends.lock().take().filter(|_| of_call.is_ok());
+        for Member { job, end: sender } in members {
+            let given = shared.given.get();
+            let position =
+                given.map(|given| given.iter().position(|other| Arc::ptr_eq(&other.run, &job.run)));
+            let end = match (position, &ends, of_call) {
+                (Some(None), ..) => Ok(Done::Back(Duration::ZERO)),
+                (Some(Some(position)), Some(ends), _) => self.own_end(&job, ends[position].clone()),
+                (None, _, Ok(Done::Result(_))) => Ok(Done::GiveUp(NOT_FOR_MANY.to_owned())),
+                (None, _, Err(error)) => Err(format!("{error}\n{NOT_FOR_MANY}")),
+                // Only a task that is alone can be known to be the bad one.
+                (.., Ok(Done::GiveUp(reason))) if shared.jobs.len() > 1 => Err(reason.clone()),
+                _ => job.run.with_meaning(of_call.clone()),
+            };
+            if shared.jobs.len() == 1 {
+                let declined = run.control.borrow().declined.clone();
+                job.run
+                    .control
+                    .send_modify(|control| control.declined = control.declined.take().or(declined));
+            }
+            job.run.call.with(|calls, id| calls.returned(id));
+            drop(sender.send(end));
+        }
+    }
+
+    fn own_end(&self, job: &Job, end: End) -> End {
+        job.run.control.send_modify(|control| control.shares_failure = false);
+        // The language has not seen this as a failure of the handler.
+        if let Some(error) = end.as_ref().err().filter(|_| self.runtime.host.logs_failures()) {
+            let error = first_line(error);
+            tracing::warn!(id = ?job.id(), kind = ?job.kind(), attempt = job.attempt(), ?error, "the handler failed");
+        }
+        job.run.with_meaning(end)
+    }
+
+    /// Stops the handler and all its tasks, and waits until a handler of another language has returned.
+    async fn interrupt_all(&self, run: &Run, jobs: &[Job], interrupt: Interrupt) {
+        let level = match interrupt {
+            Interrupt::TimeLimit => CancelLevel::Deadline,
+            Interrupt::Grace | Interrupt::Unfetched => CancelLevel::Cancelled,
+            Interrupt::Lost | Interrupt::Suspended => CancelLevel::Fenced,
+        };
+        for stopped in jobs.iter().map(|job| &*job.run).chain([run]) {
+            stopped.call.with(|calls, id| calls.stop(id, level, interrupt));
+        }
+        if self.runtime.host == Host::Foreign && run.call.status().stage == Stage::Running {
+            run.call.until(|status| status.stage == Stage::Returned).await;
+        }
+        jobs.iter().for_each(|job| job.run.call.with(|calls, id| calls.returned(id)));
+    }
+}
+
+/// The handler must not go on with a task that this worker has lost. A cancel reaches it only when all its tasks are cancelled.
+async fn until_one_is_interrupted(call: &Run, jobs: &[Job]) -> Interrupt {
+    let interrupted =
+        jobs.iter().map(|job| Box::pin(job.run.call.until(|status| status.interrupt.is_some())));
+    let mut first = select_all(interrupted);
+    let all_cancelled = join_all(jobs.iter().map(|job| job.run.call.until(|status| must_stop(status.level))));
+    let ((), position, _) = tokio::select! {
+        biased;
+        first = &mut first => first,
+        _ = all_cancelled => {
+            call.call.tell(CancelLevel::Cancelled);
+            first.await
+        }
+    };
+    jobs[position].run.call.status().interrupt.unwrap_or(Interrupt::Lost)
+}
+
+impl Run {
+    fn place(&self) -> Option<&Place> {
+        if let Together::Task(place) = &self.together { Some(place) } else { None }
+    }
+
+    /// Ends the count of a task that no handler has got.
+    pub(super) fn leave_place(&self) {
+        if let Some(place) = self.place() {
+            place.unqueued.lock().take();
+            place.unstarted.lock().take();
+        }
+    }
+
+    /// The run that has the permit of its handler.
+    pub(crate) fn owner_of_permit(self: &Arc<Self>) -> Arc<Self> {
+        self.place().and_then(|place| place.call.get()?.upgrade()).unwrap_or_else(|| self.clone())
+    }
+
+    /// All runs that its handler has, itself among them.
+    pub(crate) fn runs_of_call(self: &Arc<Self>) -> Vec<Arc<Self>> {
+        let owner = self.owner_of_permit();
+        let mut runs = vec![owner.clone()];
+        if let Together::Call(shared) = &owner.together {
+            runs.extend(shared.jobs.iter().map(|job| job.run.clone()));
+        }
+        runs
+    }
+
+    /// Whether its handler has other tasks too.
+    pub(crate) fn shares_call(self: &Arc<Self>) -> bool {
+        matches!(&self.owner_of_permit().together, Together::Call(shared) if shared.jobs.len() > 1)
+    }
+
+    /// Refuses durable calls: one task cannot be suspended or replayed without the others.
+    pub(crate) fn check_alone(&self) -> Result<()> {
+        if matches!(self.together, Together::No) {
+            return Ok(());
+        }
+        Err(Error::invalid(
+            "a kind with the option together has no checkpoints: make this call in a task of another kind",
+        ))
+    }
+}
+
+impl Job {
+    /// The tasks of this call. Without the option `together`, that is its own.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn gathered(&self) -> Vec<Self> {
+        let Together::Call(shared) = &self.run.together else { return vec![self.clone()] };
+        let given = shared.given.get_or_init(|| {
+            let wanted = shared.jobs.iter().filter(|job| !must_stop(job.stop_reason()));
+            let given: Vec<_> = wanted.cloned().collect();
+            given.iter().for_each(|job| job.run.call.with(|calls, id| calls.start(id)));
+            given
+        });
+        shared.jobs.iter().for_each(|job| job.run.leave_place());
+        self.runner.supervisor.offer_capacity();
+        given.clone()
+    }
+
+    /// Takes the ends of [those tasks](Job::gathered), in their order. Returns how the handler has to end.
+    ///
+    /// # Errors
+    /// The text with which the handler fails.
+    #[doc(hidden)]
+    pub fn end_gathered(&self, mut ends: Vec<End>) -> End {
+        let tasks = self.gathered().len();
+        if ends.len() != tasks {
+            return Err(format!(
+                "the handler has returned {} results for {tasks} tasks: return one for each, in their order",
+                ends.len()
+            ));
+        }
+        let Together::Call(shared) = &self.run.together else {
+            return self.run.with_meaning(ends.swap_remove(0));
+        };
+        *shared.ends.lock() = Some(ends);
+        Ok(Done::Result(Bytes::new()))
+    }
+}

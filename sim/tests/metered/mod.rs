@@ -1,0 +1,74 @@
+//! Tasks that call slow and metered services: output, budgets, holds, and many tasks in one call.
+#![allow(
+    clippy::disallowed_methods,
+    clippy::unwrap_used,
+    reason = "the clock is simulated, and tests may panic"
+)]
+
+mod budgets;
+mod holds;
+mod output;
+mod together;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use ponos::pool::{Handlers, PoolOptions, WorkOptions, Worker};
+use ponos::{Ponos, Pool};
+use ponos_sim::net::Net;
+
+const fn ms(ms: u64) -> Duration {
+    Duration::from_millis(ms)
+}
+
+async fn open(net: &Net, client: usize, parameters: &str, parts: usize) -> (Ponos, Pool) {
+    let url = format!("redis://simulated{parameters}");
+    let client = ponos::simulation::open(&url, Arc::new(net.dialer(client))).await.unwrap();
+    let pool = client.pool_with("p", PoolOptions::default().parts(parts)).await.unwrap();
+    (client, pool)
+}
+
+/// Workers, each with a client of its own. Client 0 is that of the test.
+struct Fleet {
+    net: Net,
+    parameters: &'static str,
+    parts: usize,
+    concurrency: usize,
+    handlers: Handlers,
+    started: usize,
+    workers: Vec<(usize, Ponos, Worker)>,
+}
+
+impl Fleet {
+    fn new(net: &Net, parts: usize, handlers: Handlers) -> Self {
+        Self {
+            net: net.clone(),
+            parameters: "",
+            parts,
+            concurrency: 64,
+            handlers,
+            started: 0,
+            workers: Vec::new(),
+        }
+    }
+
+    async fn start(&mut self, count: usize) {
+        for _ in 0..count {
+            self.started += 1;
+            let (client, pool) = open(&self.net, self.started, self.parameters, self.parts).await;
+            let options = WorkOptions::default().concurrency(self.concurrency);
+            self.workers.push((
+                self.started,
+                client,
+                pool.work_with(self.handlers.clone(), options).await.unwrap(),
+            ));
+        }
+    }
+
+    /// Kills the oldest worker, and starts another one.
+    async fn kill_and_replace(&mut self) {
+        let (number, ..) = self.workers.remove(0);
+        self.net.kill(number);
+        self.start(1).await;
+    }
+}
