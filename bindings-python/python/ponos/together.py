@@ -11,6 +11,8 @@ from .outcomes import encoded_result
 
 MARK = "_ponos_takes_many"
 
+Convert = Callable[[Any, object], object]
+
 
 def many(handler: Callable[[list[Any]], object]) -> Callable[[Any], object]:
     """Makes a handler of a function that takes a list of jobs. The option `together` of its kind says how many it gets at most.
@@ -28,21 +30,28 @@ def many(handler: Callable[[list[Any]], object]) -> Callable[[Any], object]:
             task = await pool.enqueue("shout", "hello")
             assert await task.result() == "HELLO"
     """
+    return handler_with(handler, lambda job: job, lambda job, result: result)
+
+
+def handler_with(
+    handler: Callable[[list[Any]], object], view: Callable[[Any], Any], convert: Convert
+) -> Callable[[Any], object]:
+    """As `many`. The function gets the `view` of each job, and what it returns for a job passes `convert`."""
     if not callable(handler):
         raise TypeError(f"many takes a function, not {handler!r}")
     if getattr(handler, MARK, False):
         return handler
 
     async def end_later(call: Any, jobs: list[Any], results: Awaitable[object]) -> None:
-        _end(call, jobs, await results)
+        _end(call, jobs, await results, convert)
 
     def called(call: Any) -> Awaitable[None] | None:
         jobs = call._gathered()
         # A copy, which the function may sort or empty. All tasks may have been cancelled just now.
-        results = handler(list(jobs)) if jobs else None
+        results = handler([view(job) for job in jobs]) if jobs else None
         if inspect.isawaitable(results):
             return end_later(call, jobs, results)
-        _end(call, jobs, results)
+        _end(call, jobs, results, convert)
         return None
 
     async def awaited(call: Any) -> None:
@@ -56,7 +65,7 @@ def many(handler: Callable[[list[Any]], object]) -> Callable[[Any], object]:
     return made
 
 
-def _end(call: Any, jobs: list[Any], results: object) -> None:
+def _end(call: Any, jobs: list[Any], results: object, convert: Convert) -> None:
     if results is None:
         results = [None] * len(jobs)
     if isinstance(results, (str, bytes, Mapping, set)) or not isinstance(results, Iterable):
@@ -64,7 +73,7 @@ def _end(call: Any, jobs: list[Any], results: object) -> None:
             f"a handler for many returns a list with a result for each job, not a {type(results).__name__}"
         )
     ordered = list(results)
-    ends = [_end_of(job, result) for job, result in zip(jobs, ordered, strict=False)]
+    ends = [_end_of(job, convert(job, result)) for job, result in zip(jobs, ordered, strict=False)]
     # The core refuses another number of results.
     call._ask("job.end_gathered", ends + [0] * (len(ordered) - len(ends)))
 

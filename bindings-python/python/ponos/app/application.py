@@ -17,11 +17,11 @@ from ..error import PonosError
 from ..errors import ConflictError, InvalidError
 from ..functions import open as open_client
 from ..options import KindOptions, ScheduleOptions, TaskOptions, WorkOptions
-from ..together import many
 from .arguments import Arguments
 from .awaiting import is_async
 from .connection import Connection, PinnedUrls, Shared
 from .identity import Identity, calling_module
+from .many_function import handler_for_many
 from .middleware import Enqueue, Middleware
 from .relay import Relay
 from .retries import retried_if
@@ -176,10 +176,10 @@ class App(Generic[V]):
 
         A function with parameters of its own becomes a `TaskFunction`; it gets the job too if its first parameter is a `Job`.
         A function that takes only a job, as the handlers of `Pool.work` do, stays as it is. A single parameter without an
-        annotation is the job. With `together`, the function takes a list of jobs: see `ponos.many`.
+        annotation is the job. With `together`, the function takes a list of jobs, such as `list[ponos.Job[Cart]]`: see `ponos.many`.
 
-        Errors: `InvalidError` if the kind has a handler, for a task function in an app whose codec is not JSON, or if `on_dead`
-        is a function that this app does not have.
+        Errors: `InvalidError` if the kind has a handler, for a task function with `together` or in an app whose codec is not JSON,
+        or if `on_dead` is a function that this app does not have.
         """
         _refuse_unknown(defaults, TaskDefaults, "task")
         if callable(kind):
@@ -211,7 +211,7 @@ class App(Generic[V]):
         if defaults.get("together") is None:
             handler, function = self._handler_of(kind, function)
         else:
-            handler = many(function)
+            handler = self._handler_for_many(kind, function, defaults.get("retry_if"))
         if (retry_if := defaults.get("retry_if")) is not None:
             if defaults.get("workflow"):
                 raise InvalidError(
@@ -237,6 +237,15 @@ class App(Generic[V]):
             raise InvalidError(f"{kind!r} takes its arguments as JSON: give the app codec=ponos.json")
         self.codec = self.codec or json
         return handler_of(function, arguments), TaskFunction(self, kind, function, arguments)
+
+    def _handler_for_many(self, kind: str, function: Any, retry_if: Any) -> Any:
+        arguments = Arguments(function, kind, self.strict, takes_many=True)
+        if not arguments.is_handler:
+            raise InvalidError(
+                f"with together, {kind!r} takes a list of jobs and no arguments: write `jobs: list[ponos.Job]`"
+            )
+        explain_missing_methods(function, kind, takes_many=True)
+        return handler_for_many(function, arguments, self.codec in (None, json), retry_if)
 
     def _kind_of(self, on_dead: object) -> str:
         for function, kind in self._kinds:
@@ -328,10 +337,10 @@ class App(Generic[V]):
         Errors: those of `open`, `Pool.schedule`, `Pool.work` and the start hooks; `InvalidError` if a child process cannot start.
         """
         options = self.options | options
-        options["defaults"] = self._kind_defaults(options.get("defaults") or {})
+        options["defaults"] = defaults = self._kind_defaults(options.get("defaults") or {})
         if self.processes:
             system.check_child_processes()
-            if gathered := [kind for kind, given in options["defaults"].items() if given.get("together")]:
+            if gathered := [kind for kind, given in defaults.items() if given.get("together")]:
                 raise InvalidError(
                     f"a child process runs one task at a time: run {gathered[0]!r} in an app without processes"
                 )

@@ -19,15 +19,20 @@ STARRED = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
 class Arguments:
     """The parameters of a function. Its payload is an object with the arguments by name; an array gives them by position."""
 
-    def __init__(self, function: Callable[..., object], kind: str = "", strict: bool = False) -> None:
+    def __init__(
+        self, function: Callable[..., object], kind: str = "", strict: bool = False, takes_many: bool = False
+    ) -> None:
         self._kind = kind
         self._strict = strict
+        self._takes_many = takes_many
         self._names = _globals_of(function)
         signature = _signature(function)
         parameters = list(signature.parameters.values())
         first, others = next(iter(parameters), None), parameters[1:]
         is_first = first is not None and first.kind not in (Parameter.KEYWORD_ONLY, Parameter.VAR_KEYWORD)
         hint = self._hint(first.annotation) if first else None
+        if takes_many:  # the hint of one job counts
+            hint = next(iter(get_args(hint)), Any)
         is_job = is_first and (_is_job(hint) or (hint is None and getattr(first, "name", "") == "job"))
         is_open = is_first and (
             hint in (Any, object) or isinstance(hint, TypeVar) or getattr(hint, "_is_protocol", False)
@@ -79,7 +84,7 @@ class Arguments:
         hint = self._hint(self._signature.return_annotation)
         if get_origin(hint) in (Awaitable, Coroutine) and get_args(hint):
             hint = get_args(hint)[-1]
-        return self._declared(hint, "the result")
+        return self._declared(_one_result(hint) if self._takes_many else hint, "the result")
 
     def payload(self, args: tuple[Any, ...], named: Mapping[str, Any]) -> dict[str, Any]:
         """The payload of a call; a `TypeError` if the function does not take these arguments, or one would arrive changed."""
@@ -131,6 +136,16 @@ class Arguments:
             else:
                 break
         return args, named
+
+
+def _one_result(hint: Any) -> Any:
+    """The `R` of `list[R | Exception]`."""
+    if get_origin(hint) in (Union, UnionType):  # the function may also return `None`
+        hint = next(filter(get_args, get_args(hint)), Any)
+    item = next(iter(get_args(hint)), Any)
+    members = get_args(item) if get_origin(item) in (Union, UnionType) else (item,)
+    results = tuple(each for each in members if BaseException not in getattr(each, "__mro__", ()))
+    return Union[results] if results else Any  # noqa: UP007 (their number is not known)
 
 
 def _globals_of(function: Callable[..., object]) -> dict[str, Any]:

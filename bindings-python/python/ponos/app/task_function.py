@@ -315,13 +315,14 @@ class TaskFunction(Generic[P, R]):
         return f"<ponos.TaskFunction {self.kind!r}>"
 
 
-def explain_missing_methods(handler: object, kind: str) -> None:
+def explain_missing_methods(handler: object, kind: str, takes_many: bool = False) -> None:
     """Gives a plain handler the methods of a task function, which say why it is none."""
     if not inspect.isfunction(handler):
         return
+    refuse = _refuse_method_of_many if takes_many else _refuse_method
     for method, member in vars(TaskFunction).items():
         if callable(member) and not method.startswith("_"):
-            vars(handler).setdefault(method, partial(_refuse_method, handler, kind, method))
+            vars(handler).setdefault(method, partial(refuse, handler, kind, method))
 
 
 def _refuse_method(handler: Any, kind: str, method: str, /, *_args: object, **_named: object) -> None:
@@ -331,6 +332,12 @@ def _refuse_method(handler: Any, kind: str, method: str, /, *_args: object, **_n
     raise AttributeError(
         f"{name} has no {method}, because its parameter {parameter} gets the job: annotate its arguments, "
         f"as in `def {name}({example})`, or write `pool.enqueue({kind!r}, payload)`"
+    )
+
+
+def _refuse_method_of_many(handler: Any, kind: str, method: str, /, *_args: object, **_named: object) -> None:
+    raise AttributeError(
+        f"{handler.__name__} has no {method}, because it takes a list of jobs: write `pool.enqueue({kind!r}, payload)`"
     )
 
 
