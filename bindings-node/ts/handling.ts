@@ -122,6 +122,9 @@ function nameOf(given: Job<unknown> | Delivery<unknown>): string {
   return given instanceof Job ? `${given.kind} ${given.id} (attempt ${given.attempt})` : given.id;
 }
 
+/** @internal What asks `retryIf` about the error of one task of a call for many, by the job of that call. */
+export const judges = new WeakMap<Handle, (job: Job<unknown>, error: unknown) => Promise<void>>();
+
 /** How many handlers are called at once at most. */
 const BATCH = 256;
 
@@ -212,6 +215,7 @@ export abstract class Handled extends Held<unknown> {
     const stop = new AbortController();
     this.#running.set(number, stop);
     if (given instanceof Job) {
+      if (this.#retryIf) judges.set(given[NATIVE], (job, error) => this.#askRetryIf(job, error));
       onSuspension(given[NATIVE], (suspension) => {
         stop.abort(suspension);
         if (this.#running.delete(number)) this.#end([number, null, "it is suspended"]);

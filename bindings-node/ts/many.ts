@@ -4,7 +4,7 @@ import { show } from "./checks.js";
 import { described } from "./failure.js";
 import { Job } from "./generated/job.js";
 import type { Handle } from "./handle.js";
-import type { HandlerContext, TaskHandler } from "./handling.js";
+import { type HandlerContext, judges, type TaskHandler } from "./handling.js";
 import { NATIVE, VALUES } from "./held.js";
 import { read } from "./queue.js";
 import { encodedResult, refuseResult } from "./result.js";
@@ -13,11 +13,14 @@ import { onSuspension } from "./suspension.js";
 /** Runs many tasks. It returns an array with a result or an `Error` for each job, in their order, or nothing if all are done without one. */
 export type ManyHandler<T> = (jobs: Job<T>[], context: HandlerContext) => unknown;
 
+type Settled = PromiseSettledResult<unknown>;
+
 /**
  * Makes a handler of a function that takes an array of jobs. The option `together` of its kind says how many it gets at most.
  *
  * If the function throws, each task has failed once. Their retries share smaller calls and the last is alone, so only a bad task is
- * given up. Middleware runs once for a call, with the job of its first task. Such jobs refuse durable calls.
+ * given up. Middleware runs once for a call, with the job of its first task. Such jobs refuse durable calls. The error of a single
+ * job goes to `retryIf` and to the log, and not to `onError`.
  *
  * @example
  * import { many, open, text } from "@ponos/ponos";
@@ -36,13 +39,14 @@ export function many<T>(handler: ManyHandler<T>): TaskHandler<T> {
     const suspended = new Promise<never>((_, reject) => {
       for (const job of jobs) onSuspension(job[NATIVE], reject);
     });
-    const ends = await Promise.race([suspended, endsOf(jobs, () => handler([...jobs], context))]);
+    const settled = await Promise.race([suspended, resultsOf(jobs, () => handler([...jobs], context))]);
+    // The core refuses another number of ends than that of the jobs.
+    const ends = await Promise.all(settled.map((result, at) => endOf(call, jobs[at], result)));
     read(call[NATIVE], "job.end_gathered", [ends]);
   };
 }
 
-/** One end for each result. The core refuses another number than that of the jobs. */
-async function endsOf(jobs: Job<unknown>[], run: () => unknown): Promise<unknown[]> {
+async function resultsOf(jobs: Job<unknown>[], run: () => unknown): Promise<Settled[]> {
   // All tasks may have been cancelled just now.
   const results = (jobs.length > 0 ? await run() : undefined) ?? jobs.map(() => undefined);
   if (!Array.isArray(results))
@@ -50,13 +54,17 @@ async function endsOf(jobs: Job<unknown>[], run: () => unknown): Promise<unknown
       `a handler for many returns an array with a result for each job, not ${show(results)}`,
     );
   // They are promises after `jobs.map(async …)`.
-  return (await Promise.allSettled(results)).map((result, at) => endOf(jobs[at], result));
+  return Promise.allSettled(results);
 }
 
-function endOf(job: Job<unknown> | undefined, settled: PromiseSettledResult<unknown>): unknown {
-  if (settled.status === "rejected") return [0, null, described(settled.reason)];
-  if (settled.value instanceof Error) return [0, null, described(settled.value)];
-  if (job === undefined || settled.value === undefined) return 0;
+async function endOf(call: Job<unknown>, job: Job<unknown> | undefined, settled: Settled): Promise<unknown> {
+  if (job === undefined) return 0;
+  if (settled.status === "rejected" || settled.value instanceof Error) {
+    const error = settled.status === "rejected" ? settled.reason : settled.value;
+    await judges.get(call[NATIVE])?.(job, error);
+    return [0, null, described(error)];
+  }
+  if (settled.value === undefined) return 0;
   try {
     return [0, encodedResult(job, settled.value)];
   } catch (error) {
