@@ -12,15 +12,30 @@ package ponos
 public fun <T : Any> Handlers<PonosJob<T>, T>.onMany(
     name: String,
     handler: suspend (List<PonosJob<T>>) -> List<Result<T?>>,
-): Unit = add(name, codec) { handle ->
-    val call = PonosJob(handle, codec)
+): Unit = addMany(name, codec, codec, handler)
+
+/** The same for a kind that has types of its own. */
+public fun <T : Any, P : Any, R : Any> Handlers<PonosJob<T>, T>.onMany(
+    kind: TaskKind<P, R>,
+    handler: suspend (List<PonosJob<P>>) -> List<Result<R>>,
+): Unit = addMany(kind.name, kind.payload.inPlaceOf(codec), kind.result.inPlaceOf(codec), handler)
+
+private fun <P : Any, R : Any> Handlers<*, *>.addMany(
+    name: String,
+    payloadCodec: Codec<P>,
+    resultCodec: Codec<R>,
+    handler: suspend (List<PonosJob<P>>) -> List<Result<R?>>,
+): Unit = add(name, resultCodec) { handle ->
+    val call = PonosJob(handle, payloadCodec)
     val jobs = call.gathered()
+    // A suspension of any of them has to cancel the handler.
+    for (job in jobs) job.handle.handler = handle.handler
     // All tasks may have been cancelled just now.
     val results = if (jobs.isEmpty()) emptyList() else handler(jobs.toList())
     // The core refuses another number of results.
     val ends = results.mapIndexed { index, result ->
-        val job = jobs.getOrNull(index)
-        val encoded = result.getOrNull()?.takeUnless { it == Unit }?.let { job?.run { encode(this.handle, codec, it) } }
+        val value = result.getOrNull()?.takeUnless { it == Unit }
+        val encoded = jobs.getOrNull(index)?.let { job -> value?.let { encode(job.handle, resultCodec, it) } }
         CallEnd(0, encoded, result.exceptionOrNull()?.let(::describe))
     }
     call.endGathered(ends)
