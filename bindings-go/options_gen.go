@@ -124,8 +124,8 @@ type DashboardOptions struct {
 	Password string
 	// ReadOnly: whether it refuses all changes.
 	ReadOnly bool
-	// HidePayloads: whether payloads, results, progress, headers and values are neither shown nor searched. Errors, ids and
-	// keys still are.
+	// HidePayloads: whether payloads, results, output, progress, headers and values are neither shown nor searched. Errors,
+	// ids and keys still are.
 	HidePayloads bool
 	// PathPrefix: the path under which a proxy passes requests on, such as "/ops/ponos".
 	PathPrefix string

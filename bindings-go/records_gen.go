@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "2f5399828391b316"
+var schema = "7bbe0e24c3254b19"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -1200,6 +1200,8 @@ type LimitInfo struct {
 	Share int
 	// Paused: whether nothing may start.
 	Paused bool
+	// HeldUntil: until when a handler has put it on hold.
+	HeldUntil time.Time
 	// RunningNow: how many running tasks it counts now.
 	RunningNow uint64
 	// WaitingNow: how many waiting tasks it counts now.
@@ -1220,6 +1222,7 @@ func readLimitInfo(a *answer) (r LimitInfo) {
 	r.Burst = optionalInt(a)
 	r.Share = int(a.u64())
 	r.Paused = a.flag()
+	r.HeldUntil = a.time()
 	r.RunningNow = a.u64()
 	r.WaitingNow = a.u64()
 	return r

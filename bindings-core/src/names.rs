@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "2f5399828391b316";
+pub(crate) const SCHEMA: &str = "7bbe0e24c3254b19";
 
 /// The options whose names in Go are more than a change of case.
 pub(crate) const GO_NAMES: &[(&str, &str)] = &[

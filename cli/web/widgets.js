@@ -31,6 +31,8 @@ const TONES = {
     "key",
     "predecessor",
     "rate_limit",
+    "budget",
+    "hold",
     "running_limit",
   ],
   red: [
@@ -193,6 +195,9 @@ export function dataLine(data) {
   if (excerpt(text) === text) return code(text);
   return html("details", {}, html("summary", {}, code(excerpt(text))), dataBlock(data));
 }
+
+/** The causes of a wait that the page of limits shows. */
+export const LIMIT_CAUSES = ["paused", "running_limit", "rate_limit", "budget", "hold"];
 
 /** Why something waits, and what would end the wait. @type {(why: View, more?: Content) => Element} */
 export const whyNotice = (why, more) =>

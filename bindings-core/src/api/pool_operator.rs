@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use ponos::border::quoted;
+use ponos::model::map::value::Deadline;
 use ponos::pool::{
     Attempt, BulkResult, ErrorGroup, PoolInfo, PoolSample, ScheduleRun, TaskFilter, TaskLog, TaskState, Whose,
 };
@@ -140,6 +141,8 @@ pub struct LimitInfo {
     pub share: usize,
     /// Whether nothing may start.
     pub paused: bool,
+    /// Until when a handler has put it on hold.
+    pub held_until: Option<Deadline>,
     /// How many running tasks it counts now.
     pub running_now: u64,
     /// How many waiting tasks it counts now.
@@ -405,6 +408,7 @@ impl LimitInfo {
             burst: limit.rate.map(|rate| rate.burst as usize),
             share: limit.weight.max(1) as usize,
             paused: info.paused,
+            held_until: info.held_until,
             running_now: info.running,
             waiting_now: info.waiting,
         }

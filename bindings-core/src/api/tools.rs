@@ -23,7 +23,7 @@ pub struct DashboardOptions {
     pub password: Option<String>,
     /// Whether it refuses all changes.
     pub read_only: bool,
-    /// Whether payloads, results, progress, headers and values are neither shown nor searched. Errors, ids and
+    /// Whether payloads, results, output, progress, headers and values are neither shown nor searched. Errors, ids and
     /// keys still are.
     pub hide_payloads: bool,
     /// The path under which a proxy passes requests on, such as "/ops/ponos".

@@ -299,8 +299,8 @@ public class Client internal constructor(
      * @param password The password of the login, of at least 8 characters. It is needed unless the address
      * is a loopback address.
      * @param readOnly Whether it refuses all changes.
-     * @param hidePayloads Whether payloads, results, progress, headers and values are neither shown nor
-     * searched. Errors, ids and keys still are.
+     * @param hidePayloads Whether payloads, results, output, progress, headers and values are neither
+     * shown nor searched. Errors, ids and keys still are.
      * @param pathPrefix The path under which a proxy passes requests on, such as "/ops/ponos".
      * @param proxyHost The host name of a proxy on this machine that has a login of its own. Without a
      * password, only requests for this name and for loopback names are answered.
@@ -5103,8 +5103,8 @@ public class Ring internal constructor(
      * @param password The password of the login, of at least 8 characters. It is needed unless the address
      * is a loopback address.
      * @param readOnly Whether it refuses all changes.
-     * @param hidePayloads Whether payloads, results, progress, headers and values are neither shown nor
-     * searched. Errors, ids and keys still are.
+     * @param hidePayloads Whether payloads, results, output, progress, headers and values are neither
+     * shown nor searched. Errors, ids and keys still are.
      * @param pathPrefix The path under which a proxy passes requests on, such as "/ops/ponos".
      * @param proxyHost The host name of a proxy on this machine that has a login of its own. Without a
      * password, only requests for this name and for loopback names are answered.

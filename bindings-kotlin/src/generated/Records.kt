@@ -876,6 +876,8 @@ public data class LimitInfo internal constructor(
     val share: Int,
     /** Whether nothing may start. */
     val paused: Boolean,
+    /** Until when a handler has put it on hold. */
+    val heldUntil: Instant?,
     /** How many running tasks it counts now. */
     val runningNow: Long,
     /** How many waiting tasks it counts now. */
@@ -895,8 +897,9 @@ internal fun Any?.asLimitInfo(): LimitInfo {
         burst = raw[7]?.asCount(),
         share = raw[8].asCount(),
         paused = raw[9].asBoolean(),
-        runningNow = raw[10].asUnsigned(),
-        waitingNow = raw[11].asUnsigned(),
+        heldUntil = raw[10]?.asInstant(),
+        runningNow = raw[11].asUnsigned(),
+        waitingNow = raw[12].asUnsigned(),
     )
 }
 

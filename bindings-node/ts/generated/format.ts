@@ -1,7 +1,7 @@
 // @generated from bindings-core/src/layout.rs by `make generate`: the numbers of what crosses the border.
 
 /** Names the description that this package is made of. */
-export const SCHEMA = "2f5399828391b316";
+export const SCHEMA = "7bbe0e24c3254b19";
 
 // What the byte in front of a value says that it is.
 export const BYTES = 6;

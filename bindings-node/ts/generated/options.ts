@@ -105,8 +105,8 @@ export interface DashboardOptions extends CallOptions {
   /** Whether it refuses all changes. */
   readOnly?: boolean | undefined;
   /**
-   * Whether payloads, results, progress, headers and values are neither shown nor searched. Errors, ids and
-   * keys still are.
+   * Whether payloads, results, output, progress, headers and values are neither shown nor searched. Errors,
+   * ids and keys still are.
    */
   hidePayloads?: boolean | undefined;
   /** The path under which a proxy passes requests on, such as "/ops/ponos". */

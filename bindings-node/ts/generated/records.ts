@@ -1025,6 +1025,8 @@ export interface LimitInfo {
   readonly share: number;
   /** Whether nothing may start. */
   readonly paused: boolean;
+  /** Until when a handler has put it on hold. */
+  readonly heldUntil: Date | undefined;
   /** How many running tasks it counts now. */
   readonly runningNow: number;
   /** How many waiting tasks it counts now. */
@@ -1043,6 +1045,7 @@ export type LimitInfoFields = [
   burst: number | undefined,
   share: number,
   paused: boolean,
+  heldUntil: Date | undefined,
   runningNow: bigint,
   waitingNow: bigint,
 ];
@@ -1059,6 +1062,7 @@ export const limitInfo = ([
   burst,
   share,
   paused,
+  heldUntil,
   runningNow,
   waitingNow,
 ]: LimitInfoFields): LimitInfo =>
@@ -1073,6 +1077,7 @@ export const limitInfo = ([
     burst,
     share,
     paused,
+    heldUntil,
     runningNow: Number(runningNow),
     waitingNow: Number(waitingNow),
   });

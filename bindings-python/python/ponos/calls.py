@@ -508,7 +508,7 @@ class ClientCalls:
             user: The user of the login. Default: any.
             password: The password of the login, of at least 8 characters. It is needed unless the address is a loopback address.
             read_only: Whether it refuses all changes.
-            hide_payloads: Whether payloads, results, progress, headers and values are neither shown nor searched. Errors, ids and keys still are.
+            hide_payloads: Whether payloads, results, output, progress, headers and values are neither shown nor searched. Errors, ids and keys still are.
             path_prefix: The path under which a proxy passes requests on, such as "/ops/ponos".
             proxy_host: The host name of a proxy on this machine that has a login of its own. Without a password, only requests for this name and for loopback names are answered.
 
@@ -3730,7 +3730,7 @@ class Ring(Held[Any]):
             user: The user of the login. Default: any.
             password: The password of the login, of at least 8 characters. It is needed unless the address is a loopback address.
             read_only: Whether it refuses all changes.
-            hide_payloads: Whether payloads, results, progress, headers and values are neither shown nor searched. Errors, ids and keys still are.
+            hide_payloads: Whether payloads, results, output, progress, headers and values are neither shown nor searched. Errors, ids and keys still are.
             path_prefix: The path under which a proxy passes requests on, such as "/ops/ponos".
             proxy_host: The host name of a proxy on this machine that has a login of its own. Without a password, only requests for this name and for loopback names are answered.
 

@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "2f5399828391b316"
+SCHEMA = "7bbe0e24c3254b19"
 
 
 class Announcement(Data, Generic[V]):
@@ -606,6 +606,8 @@ class LimitInfo(Data):
     """The share of a tenant."""
     paused: bool
     """Whether nothing may start."""
+    held_until: float | None
+    """Until when a handler has put it on hold."""
     running_now: int
     """How many running tasks it counts now."""
     waiting_now: int
@@ -626,6 +628,7 @@ class LimitInfo(Data):
             found[9],
             found[10],
             found[11],
+            found[12],
         )
 
 

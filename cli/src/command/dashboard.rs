@@ -22,7 +22,7 @@ pub(crate) struct Dashboard {
     /// Refuse all changes
     #[arg(long)]
     read_only: bool,
-    /// Neither show nor search payloads, results, progress, headers and values
+    /// Neither show nor search payloads, results, output, progress, headers and values
     #[arg(long)]
     hide_payloads: bool,
     /// The path under which a proxy passes requests on, such as /ops/ponos

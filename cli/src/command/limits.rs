@@ -15,6 +15,7 @@ const COLUMNS: &[&str] = &[
     "name",
     "tenant?",
     "paused",
+    "held_until_at?",
     "running",
     "max_running",
     "rate",

@@ -1,5 +1,6 @@
 //! The subcommands. Each has a file with its arguments and what it does.
 
+mod budgets;
 mod change;
 mod check;
 mod completions;
@@ -46,7 +47,7 @@ pub(crate) enum Command {
     Dashboard(dashboard::Dashboard),
     /// Find tasks, or follow them as they end
     Tasks(tasks::Tasks),
-    /// Show a task with its payload, its checkpoints and each attempt
+    /// Show a task with its payload, its output, its checkpoints and each attempt
     Task(task::Task),
     /// Group failed tasks and failing steps by the causes of their errors
     Errors(errors::Errors),
@@ -68,10 +69,12 @@ pub(crate) enum Command {
     Signal(signal::Signal),
     /// Start no more tasks of a pool, kind or tenant; its limits stay
     Pause(pause::Pause),
-    /// End a pause
+    /// End a pause or a hold
     Resume(pause::Pause),
     /// Show limits, or change some parts of one
     Limits(limits::Limits),
+    /// Show budgets and how much of each is used, or change the rates of one
+    Budgets(budgets::Budgets),
     /// Show schedules; pause or resume one
     Schedules(schedules::Schedules),
     /// Run a schedule now
@@ -141,6 +144,7 @@ impl Command {
             Self::Pause(command) => command.run(context, true).await,
             Self::Resume(command) => command.run(context, false).await,
             Self::Limits(command) => command.run(context).await,
+            Self::Budgets(command) => command.run(context).await,
             Self::Schedules(command) => command.run(context).await,
             Self::Trigger(command) => command.run(context).await,
             Self::Workers(command) => command.run(context).await,

@@ -8,6 +8,7 @@ use serde_json::json;
 use super::subject::Subject;
 use crate::context::Context;
 use crate::failure::Outcome;
+use crate::pool::limit::would_change;
 use crate::pool::queue::Queue;
 use crate::{terminal, view};
 
@@ -50,13 +51,13 @@ impl Pause {
 
 /// Returns whether that has changed something.
 async fn set_paused(pool: &Pool, whose: &Whose, paused: bool) -> Outcome<bool> {
-    let was_paused = pool.limits().await?.iter().any(|limit| limit.paused && limit.whose == *whose);
+    let changes = would_change(&pool.limits().await?, whose, paused);
     if paused {
         pool.pause(whose).await?;
     } else {
         pool.resume(whose).await?;
     }
-    Ok(was_paused != paused)
+    Ok(changes)
 }
 
 /// The state that makes a pause or a resume needless.

@@ -29,6 +29,7 @@ const FILES: &[(&str, &str)] = embedded![
     "pages/group.js",
     "pages/kinds.js",
     "pages/limits.js",
+    "pages/output.js",
     "pages/map.js",
     "pages/overview.js",
     "pages/pool.js",

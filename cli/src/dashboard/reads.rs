@@ -26,6 +26,9 @@ const SHORT_PAYLOAD: usize = 8 << 10;
 /// How many of its newest checkpoints come with the details of a task. The timeline has all.
 const NEWEST_CHECKPOINTS: usize = 200;
 
+/// How much of the end of its output the page of a task shows.
+const NEWEST_OUTPUT_BYTES: usize = 64 << 10;
+
 #[boxed]
 pub(super) async fn read(source: &Source, name: &str, given: &Parameters) -> Result<Value> {
     match name.split_once('/').unwrap_or((name, "")) {
@@ -137,10 +140,12 @@ async fn pool(pool: &Pool, part: &str, given: &Parameters) -> Result<Value> {
         "retry-plan" => view::retry::plan(&task()?, given.resume_options()).await?,
         "retry-plans" => view::retry::plans(&find(pool, given).await?).await?,
         "task-data" => view::task::data(&task()?).await?,
+        "task-output" => view::output::of_task(&task()?, NEWEST_OUTPUT_BYTES).await?,
         "errors" => errors(pool, given).await?,
         "tenants" => view::pool::tenants(pool).await?.into(),
         "workers" => pool.workers().await?.iter().map(view::pool::worker).collect(),
         "limits" => pool.limits().await?.iter().map(view::pool::limit).collect(),
+        "budgets" => pool.budgets().await?.iter().map(view::pool::budget).collect(),
         "schedules" => pool.schedules().await?.iter().map(view::pool::schedule).collect(),
         _ => return Err(unknown()),
     })

@@ -30,7 +30,7 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; i
 /// Room for a payload of 1 MiB whose every byte is percent-encoded.
 const LARGEST_BODY: usize = 4 << 20;
 /// The fields of views that have users' data.
-const PAYLOADS: [&str; 6] = ["payload", "result", "progress", "headers", "value", "text"];
+const PAYLOADS: [&str; 7] = ["payload", "result", "output", "progress", "headers", "value", "text"];
 const HEALTH_PATHS: [&str; 3] = ["healthz", "livez", "readyz"];
 
 pub(super) struct Site {

@@ -1,6 +1,6 @@
 //! Changing some parts of a limit, and keeping the others.
 
-use ponos::pool::{Limit, Rate, Whose};
+use ponos::pool::{Limit, LimitInfo, Rate, Whose};
 use ponos::{Error, Pool, Result};
 use ponos_macros::boxed;
 
@@ -8,7 +8,7 @@ use crate::times;
 
 /// The new value of a part: `None` removes the part.
 #[derive(Clone, Copy, PartialEq)]
-pub(crate) struct Bound<T>(Option<T>);
+pub(crate) struct Bound<T>(pub(crate) Option<T>);
 
 #[derive(clap::Args, Default, PartialEq)]
 #[command(next_help_heading = "Changes")]
@@ -58,6 +58,13 @@ fn fraction(text: &str) -> Option<(u32, u32)> {
     let periods = (1..=scale.min(1_000_000))
         .find(|periods| (scaled % u64::from(scale) * u64::from(*periods)).is_multiple_of(scale.into()))?;
     Some(((scaled.checked_mul(periods.into())? / u64::from(scale)).try_into().ok()?, periods))
+}
+
+/// Whether a pause, or else a resume, changes something. A resume also ends a hold.
+pub(crate) fn would_change(limits: &[LimitInfo], whose: &Whose, pause: bool) -> bool {
+    let limit = limits.iter().find(|limit| limit.whose == *whose);
+    let is_paused = limit.is_some_and(|limit| limit.paused);
+    if pause { !is_paused } else { is_paused || limit.is_some_and(|limit| limit.held_until.is_some()) }
 }
 
 impl LimitChange {

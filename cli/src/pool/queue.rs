@@ -94,11 +94,10 @@ impl Queue {
     #[boxed]
     pub(crate) async fn set_paused(&self, pool: &Pool, paused: bool) -> Result<bool> {
         let limits = pool.limits().await?;
-        let is_paused = |whose: &Whose| limits.iter().any(|limit| limit.paused && limit.whose == *whose);
         let kinds = self.0.iter().cloned().map(Whose::Kind);
         let changes: Vec<_> =
             kinds
-                .filter(|whose| is_paused(whose) != paused)
+                .filter(|whose| super::limit::would_change(&limits, whose, paused))
                 .map(|whose| async move {
                     if paused { pool.pause(&whose).await } else { pool.resume(&whose).await }
                 })

@@ -14,6 +14,12 @@ pub(crate) fn print(text: &str) -> Outcome {
     Ok(writeln!(io::stdout(), "{text}")?)
 }
 
+/// Prints text that is escaped already at once, and leaves its line open.
+pub(crate) fn print_part(text: &str) -> Outcome {
+    write!(io::stdout(), "{text}")?;
+    Ok(io::stdout().flush()?)
+}
+
 /// Tells the person something that is not part of the result.
 pub(crate) fn note(text: &str) {
     let _ = writeln!(io::stderr(), "{}", escape::line(text));

@@ -4,6 +4,7 @@
 //! JavaScript and `jq` round large numbers.
 
 pub(crate) mod map;
+pub(crate) mod output;
 pub(crate) mod payload;
 pub(crate) mod pool;
 pub(crate) mod retry;

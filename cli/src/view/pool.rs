@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ponos::pool::{
-    BlockedTasks, KindInfo, LimitInfo, PoolInfo, PoolSample, Rate, ScheduleInfo, ScheduleRun, TaskFilter,
-    TaskState, WaitingTasks, Whose, WorkerInfo,
+    BlockedTasks, BudgetInfo, KindInfo, LimitInfo, PoolInfo, PoolSample, Rate, ScheduleInfo, ScheduleRun,
+    TaskFilter, TaskState, WaitingTasks, Whose, WorkerInfo,
 };
 use ponos::{Pool, Result, WaitCause, Why};
 use ponos_macros::boxed;
@@ -205,14 +205,27 @@ pub(crate) fn limit(info: &LimitInfo) -> Value {
         "max_running": limit.running, "max_waiting": limit.waiting, "weight": (limit.weight > 1).then_some(limit.weight),
         "rate": limit.rate.map(rate),
         "burst": limit.rate.map(|rate| rate.burst),
+        "held_until_at": info.held_until,
     })
 }
 
-/// As it is typed: "10/s", "500/15m".
+pub(crate) fn budget(info: &BudgetInfo) -> Value {
+    let typed = |units| typed_rate(units, millis(info.period));
+    json!({
+        "name": info.name, "used": info.rate.map(|_| info.used), "max_used": info.rate,
+        "rate": info.rate.map(typed), "tenant_rate": info.tenant_rate.map(typed),
+    })
+}
+
 fn rate(rate: Rate) -> String {
-    let period = exact(rate.per);
+    typed_rate(rate.count.into(), rate.per)
+}
+
+/// As it is typed: "10/s", "500/15m".
+fn typed_rate(count: u64, period_ms: u64) -> String {
+    let period = exact(period_ms);
     let unit = period.strip_prefix('1').filter(|unit| unit.starts_with(char::is_alphabetic));
-    format!("{}/{}", rate.count, unit.unwrap_or(&period))
+    format!("{count}/{}", unit.unwrap_or(&period))
 }
 
 pub(crate) fn schedule(info: &ScheduleInfo) -> Value {

@@ -3,6 +3,7 @@
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
+use ponos::pool::{Handlers, Job};
 use ponos::ring::Ring;
 use ponos_cli::{DashboardOptions, dashboard, ring_dashboard};
 use ponos_test_support::soon;
@@ -110,6 +111,12 @@ async fn hidden_payloads_are_neither_sent_nor_searched() {
     pool.task("t.d").unwrap().result().await.unwrap();
     pool.enqueue_with("unserved", "dora", named("e")).await.unwrap();
     pool.task("t.e").unwrap().signal("approval", "dora").await.unwrap();
+    let write = async |job: Job| {
+        job.output("dora")?;
+        job.publish("to", "dora").await
+    };
+    let _writer = pool.work(Handlers::new().on("write", write)).await.unwrap();
+    pool.enqueue_with("write", "", named("f")).await.unwrap().result().await.unwrap();
     site.client.map("mails").await.unwrap().set("to", "dora").await.unwrap();
     site.client.stream("mails").await.unwrap().publish("to", "dora").await.unwrap();
     let (open, hiding) = (Served::start(&site, ""), Served::start(&site, "--hide-payloads"));
@@ -118,6 +125,7 @@ async fn hidden_payloads_are_neither_sent_nor_searched() {
     for read in [
         "GET /api/pool/task?id=t.d",
         "GET /api/pool/task?id=t.e",
+        "GET /api/pool/task-output?id=t.f",
         "GET /api/pool/tasks?state=done",
         "GET /api/pool/timeline?id=t.e",
         "GET /api/pool/checkpoint?id=t.e&checkpoint=approval",

@@ -12,6 +12,7 @@ mod extent;
 mod frame;
 mod groups;
 mod mails;
+mod metered;
 mod metrics;
 mod overview;
 mod queues;

@@ -1,4 +1,4 @@
-// The limits and pauses of a pool.
+// The limits, pauses, holds and budgets of a pool.
 
 /** @import { View } from "../api.js" */
 /** @import { Page } from "../page.js" */
@@ -7,7 +7,7 @@ import { act } from "../api.js";
 import { div, html, span } from "../dom.js";
 import { count } from "../format.js";
 import { action, ask, field, submit } from "../forms.js";
-import { badge, card, table } from "../widgets.js";
+import { badge, card, table, time } from "../widgets.js";
 import { pauseButton, poolHeading } from "./pool.js";
 
 /** @param {View} limit */
@@ -70,21 +70,36 @@ const usage = (used, most) =>
   );
 
 /** @param {Page} page */
+async function budgetsCard(page) {
+  const budgets = await page.read("pool/budgets");
+  /** @type {Column[]} */
+  const columns = [
+    ["Budget", (budget) => budget.name, "name"],
+    ["Used", (budget) => budget.used !== null && usage(budget.used, budget.max_used), "number"],
+    ["Rate", (budget) => budget.rate, "number"],
+    ["Rate of each tenant", (budget) => budget.tenant_rate, "number"],
+  ];
+  return budgets.length > 0 && card("Budgets", table(budgets, columns, ""));
+}
+
+/** @param {Page} page */
 export function limitsPage(page) {
   const buttons = (/** @type {View} */ limit) => [
     action("Edit", () => edit(page, limit)),
     limit.of !== "key" && pauseButton(page, limit.of, limit.name ?? page.object.name, limit.paused),
+    limit.held_until_at && !limit.paused && pauseButton(page, limit.of, limit.name, true),
   ];
   /** @type {Column[]} */
   const columns = [
     [
       "Limit of",
-      ({ of, name, tenant, paused }) => [
+      ({ of, name, tenant, paused, held_until_at }) => [
         span("muted", of),
         " ",
         name,
         tenant && ` of ${tenant}`,
         paused && [" ", badge("paused")],
+        held_until_at && [" ", badge("hold"), " ends ", time(held_until_at)],
       ],
       "name",
     ],
@@ -100,5 +115,5 @@ export function limitsPage(page) {
       action("Pause a tenant", () => pauseTenant(page)),
       action("Add a limit", () => add(page)),
     ]);
-  return [poolHeading(page), page.live(limits)];
+  return [poolHeading(page), page.live(limits), page.live(() => budgetsCard(page))];
 }

@@ -5,7 +5,7 @@
 import { div, html, span } from "../dom.js";
 import { capital, counted } from "../format.js";
 import { address } from "../page.js";
-import { badge, card, link } from "../widgets.js";
+import { badge, card, LIMIT_CAUSES, link } from "../widgets.js";
 
 /** The others are behind a click. */
 const OPEN = 5;
@@ -29,8 +29,7 @@ function cure({ type, scope, name, cause, queue, kind, kinds, task, schedule, gr
   if (["key", "running", "schedule_failed", "schedule_missed"].includes(cause) && task)
     return ["Open the task", at("pool/task", { id: task })];
   if (schedule) return ["Open the schedules", at("pool/schedules")];
-  if (["paused", "running_limit", "rate_limit"].includes(cause))
-    return ["Open the limits", at("pool/limits")];
+  if (LIMIT_CAUSES.includes(cause)) return ["Open the limits", at("pool/limits")];
   return cause === "unexamined" ? ["Open the pool", at("pool")] : ["Open the workers", at("pool/workers")];
 }
 

@@ -1,4 +1,4 @@
-// One task: why it waits, its data, its timeline, its log and each attempt.
+// One task: why it waits, its data, its output, its timeline, its log and each attempt.
 
 /** @import { View } from "../api.js" */
 /** @import { Content } from "../dom.js" */
@@ -9,8 +9,21 @@ import { capital, count, counted, duration, ownId, relative, utc } from "../form
 import { action } from "../forms.js";
 import { go } from "../page.js";
 import { ENDED_STATES } from "../timeline/entries.js";
-import { badge, card, code, dataBlock, facts, fullName, heading, link, time, whyNotice } from "../widgets.js";
+import {
+  badge,
+  card,
+  code,
+  dataBlock,
+  facts,
+  fullName,
+  heading,
+  LIMIT_CAUSES,
+  link,
+  time,
+  whyNotice,
+} from "../widgets.js";
 import { CHANGES, confirmChange } from "./bulk.js";
+import { outputCards } from "./output.js";
 import { editAndRetry, retry, runAgain } from "./retry.js";
 import { Timeline } from "./timeline.js";
 
@@ -65,8 +78,7 @@ const origin = (page, task) =>
 function nextStep(page, { cause, subject }) {
   if (["key", "predecessor", "child"].includes(cause))
     return subject && link(page.address("pool/task", { id: subject }), "Open the task that it waits for");
-  if (["paused", "running_limit", "rate_limit"].includes(cause))
-    return link(page.address("pool/limits"), "Open the limits");
+  if (LIMIT_CAUSES.includes(cause)) return link(page.address("pool/limits"), "Open the limits");
   return (
     ["no_worker", "worker_lost", "worker_stuck", "hung", "busy"].includes(cause) &&
     link(page.address("pool/workers"), "Open the workers")
@@ -157,6 +169,7 @@ export function taskPage(page) {
   const cards = div("region");
   const summary = div("region");
   const timeline = new Timeline(page);
+  const output = outputCards(page);
   let known = { mark: "", data: {} };
   /** @param {View} task */
   const withData = async (task) => {
@@ -179,7 +192,7 @@ export function taskPage(page) {
   const state = page.live(async () => {
     /** @type {View} */
     const task = await withData(await page.read("pool/task-state", { id }));
-    await timeline.refresh(task);
+    await Promise.all([timeline.refresh(task), output.refresh(task)]);
     const above = [
       link(page.address("pool"), fullName(page.object)),
       " / ",
@@ -197,5 +210,5 @@ export function taskPage(page) {
       div("region", task.why.cause !== "nothing" && whyNotice(task.why, nextStep(page, task.why))),
     ];
   });
-  return [state, timeline.element, summary, div("columns", cards)];
+  return [state, timeline.element, summary, output.element, div("columns", cards)];
 }

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use ponos::pool::{BatchOptions, Budget, Handlers, Job, TaskOptions, TaskState};
+use ponos::pool::{BatchOptions, Budget, Handlers, Job, PoolOptions, TaskOptions, TaskState};
 use ponos::{Bytes, Error, Pool, Result, WaitCause};
 use ponos_model::hash::mix;
 use ponos_sim::fault::{Fault, Which};
 use ponos_sim::run::stage;
 use tokio::time::{Instant, sleep};
 
-use super::{Fleet, ms, open};
+use super::{Fleet, REDIS, ms, open};
 
 const MINUTE: Duration = Duration::from_secs(60);
 const QUOTA: u64 = 200_000;
@@ -90,7 +90,7 @@ async fn add(pool: &Pool, tenant: &str, kind: &str, count: usize) {
 fn use_quota(seed: u64, parts: usize, kinds: &[&str]) {
     const MINUTES: u32 = 10;
     stage(seed, 16, &[], async |net| {
-        let (_client, pool) = open(&net, 0, "", parts).await;
+        let (_client, pool) = open(&net, 0, REDIS, parts).await;
         pool.limit_budget("tokens", Budget::new(QUOTA, MINUTE)).await.unwrap();
         for round in 0..6 {
             add(&pool, "greedy", kinds[round % kinds.len()], 700).await;
@@ -122,22 +122,22 @@ fn use_quota(seed: u64, parts: usize, kinds: &[&str]) {
         );
         assert!(used >= 0.9, "{used}");
         assert!(refused * 100 < calls, "{refused} of {calls}");
-        assert!(*starts < 3 * calls, "{starts} starts for {calls} calls");
+        // When a hold ends, each permit may start one task in vain.
+        let permits = 4 * fleet.concurrency;
+        assert!(starts - calls < 2 * permits * MINUTES as usize, "{starts} starts for {calls} calls");
     });
 }
 
 #[test]
 fn four_workers_use_the_quota_through_kills_and_shifting_costs() {
-    (0..3).for_each(|seed| use_quota(seed, 1, &["ask"]));
+    use_quota(0, 1, &["ask"]);
 }
 
 #[test]
-fn so_they_do_with_parts() {
+#[ignore = "make ci-long: it is slow"]
+fn so_they_do_with_other_seeds_with_parts_and_with_many_kinds() {
+    (1..3).for_each(|seed| use_quota(seed, 1, &["ask"]));
     use_quota(0, 4, &["ask"]);
-}
-
-#[test]
-fn so_they_do_with_many_kinds() {
     use_quota(0, 1, &["a", "b", "c", "d", "e", "f"]);
 }
 
@@ -167,7 +167,7 @@ async fn add_paying(pool: &Pool, tenant: &str, kind: &str, cost: &'static str, c
 fn neither_a_slow_budget_nor_a_large_cost_starves_a_tenant() {
     for (cost, kind, least) in [("100", "small", 8), ("60", "small", 8), ("60", "large", 8)] {
         stage(0, 3, &[], async |net| {
-            let (_client, pool) = open(&net, 0, "", 1).await;
+            let (_client, pool) = open(&net, 0, REDIS, 1).await;
             pool.limit_budget("tokens", Budget::new(100, MINUTE)).await.unwrap();
             add_paying(&pool, "greedy", "small", if cost == "100" { cost } else { "7" }, 600).await;
             let provider = Provider::default();
@@ -189,7 +189,7 @@ fn neither_a_slow_budget_nor_a_large_cost_starves_a_tenant() {
 fn a_tenant_that_has_used_its_budget_holds_no_worker_and_keeps_its_other_kinds() {
     for kinds in [&["a"][..], &["a", "b", "c", "d", "e", "f"]] {
         stage(0, 2, &[], async |net| {
-            let (_client, pool) = open(&net, 0, "", 1).await;
+            let (_client, pool) = open(&net, 0, REDIS, 1).await;
             let mut budget = Budget::default().tenant_rate(100);
             budget.period = 60 * MINUTE;
             pool.limit_budget("tokens", budget).await.unwrap();
@@ -230,7 +230,7 @@ fn a_second_spend_waits_in_its_worker_and_repeats_nothing() {
         Ok(())
     }
     stage(0, 2, &[], async |net| {
-        let (_client, pool) = open(&net, 0, "", 1).await;
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
         pool.limit_budget("tokens", Budget::new(100, MINUTE)).await.unwrap();
         let provider = Provider::default();
         let handlers = paying(&provider, &[]).on("thrice", {
@@ -264,10 +264,11 @@ fn no_replay_and_no_repeat_spends_or_gives_back_twice() {
         job.join_child("child", None, false).await?;
         job.sleep("pause", ms(30_000)).await
     }
-    // Replies get lost, so the worker repeats its commands.
+    // Replies get lost, so the worker repeats its commands. It keeps its lease, because a new run would make a new request.
     let cuts: Vec<_> = (0..300).map(|cut| (1_000 + 31 * cut, Fault::Cut(1, Which::All))).collect();
     stage(0, 2, &cuts, async |net| {
-        let (_client, pool) = open(&net, 0, "", 1).await;
+        let client = ponos::simulation::open(REDIS, Arc::new(net.dialer(0))).await.unwrap();
+        let pool = client.pool_with("p", PoolOptions::default().lease(MINUTE)).await.unwrap();
         pool.limit_budget("tokens", Budget::new(1_000_000, 60 * MINUTE)).await.unwrap();
         let mut fleet = Fleet::new(&net, 1, paying(&Provider::default(), &[]).on("order", order));
         fleet.start(1).await;

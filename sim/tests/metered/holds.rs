@@ -8,7 +8,7 @@ use ponos::{Bytes, WaitCause};
 use ponos_sim::run::stage;
 use tokio::time::{Instant, sleep};
 
-use super::{Fleet, ms, open};
+use super::{Fleet, REDIS, ms, open};
 
 /// The provider refuses all calls in the first 30 s, and asks for a pause of 40 s.
 fn refused_at_first(calls: Arc<AtomicUsize>, holds_tenant: bool) -> Handlers {
@@ -30,7 +30,7 @@ fn refused_at_first(calls: Arc<AtomicUsize>, holds_tenant: bool) -> Handlers {
 fn a_hold_keeps_a_thousand_tasks_queued_and_costs_no_retry() {
     for (parts, holds_tenant) in [(1, false), (4, false), (1, true), (4, true)] {
         stage(0, 2, &[], async |net| {
-            let (_client, pool) = open(&net, 0, "", parts).await;
+            let (_client, pool) = open(&net, 0, REDIS, parts).await;
             let limit = Limit { running: Some(50), ..Limit::default() };
             if parts > 1 {
                 pool.limit(&Whose::Kind("call".into()), limit).await.unwrap();
@@ -48,12 +48,16 @@ fn a_hold_keeps_a_thousand_tasks_queued_and_costs_no_retry() {
             assert_eq!(other.result_within(ms(5_000)).await.is_ok(), holds_tenant);
             let why = tasks[999].why().await.unwrap();
             assert!(why.cause == WaitCause::Hold && why.until.is_some(), "{why:?}");
-            assert_eq!(pool.limits().await.unwrap().len(), usize::from(parts > 1));
+            let limits = pool.limits().await.unwrap();
+            let held: Vec<_> = limits.iter().filter(|limit| limit.held_until.is_some()).collect();
+            let whose = if holds_tenant { Whose::Tenant("acme".into()) } else { Whose::Kind("call".into()) };
+            assert!(held.len() == 1 && held[0].whose == whose, "{limits:?}");
             assert!(calls.load(Ordering::Relaxed) <= 9, "{calls:?}");
             sleep(ms(35_000)).await;
             for task in tasks {
                 task.result_within(ms(100)).await.unwrap();
             }
+            assert_eq!(pool.limits().await.unwrap().len(), usize::from(parts > 1));
         });
     }
 }
@@ -61,7 +65,7 @@ fn a_hold_keeps_a_thousand_tasks_queued_and_costs_no_retry() {
 #[test]
 fn an_operator_ends_a_hold() {
     stage(0, 2, &[], async |net| {
-        let (_client, pool) = open(&net, 0, "", 1).await;
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
         let mut fleet = Fleet::new(&net, 1, refused_at_first(Arc::default(), false));
         fleet.start(1).await;
         let task = pool.enqueue("call", "").await.unwrap();

@@ -21,9 +21,13 @@ const fn ms(ms: u64) -> Duration {
     Duration::from_millis(ms)
 }
 
-async fn open(net: &Net, client: usize, parameters: &str, parts: usize) -> (Ponos, Pool) {
-    let url = format!("redis://simulated{parameters}");
-    let client = ponos::simulation::open(&url, Arc::new(net.dialer(client))).await.unwrap();
+const REDIS: &str = "redis://simulated";
+
+async fn open(net: &Net, client: usize, url: &str, parts: usize) -> (Ponos, Pool) {
+    let client = match url {
+        REDIS => ponos::simulation::open(url, Arc::new(net.dialer(client))).await.unwrap(),
+        embedded => Ponos::open(embedded).await.unwrap(),
+    };
     let pool = client.pool_with("p", PoolOptions::default().parts(parts)).await.unwrap();
     (client, pool)
 }
@@ -31,7 +35,7 @@ async fn open(net: &Net, client: usize, parameters: &str, parts: usize) -> (Pono
 /// Workers, each with a client of its own. Client 0 is that of the test.
 struct Fleet {
     net: Net,
-    parameters: &'static str,
+    url: String,
     parts: usize,
     concurrency: usize,
     handlers: Handlers,
@@ -43,7 +47,7 @@ impl Fleet {
     fn new(net: &Net, parts: usize, handlers: Handlers) -> Self {
         Self {
             net: net.clone(),
-            parameters: "",
+            url: REDIS.to_owned(),
             parts,
             concurrency: 64,
             handlers,
@@ -55,7 +59,7 @@ impl Fleet {
     async fn start(&mut self, count: usize) {
         for _ in 0..count {
             self.started += 1;
-            let (client, pool) = open(&self.net, self.started, self.parameters, self.parts).await;
+            let (client, pool) = open(&self.net, self.started, &self.url, self.parts).await;
             let options = WorkOptions::default().concurrency(self.concurrency);
             self.workers.push((
                 self.started,

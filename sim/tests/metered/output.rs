@@ -11,7 +11,7 @@ use ponos_sim::fault::{Fault, Which};
 use ponos_sim::run::stage;
 use tokio::time::sleep;
 
-use super::{Fleet, ms, open};
+use super::{Fleet, REDIS, ms, open};
 
 /// A model that gives another answer each time, and sometimes fails in the middle of one.
 #[derive(Clone, Default)]
@@ -105,22 +105,16 @@ impl Reader {
 }
 
 /// Returns how many discards the live readers have got.
-fn read_through(
-    seed: u64,
-    parameters: &'static str,
-    parts: usize,
-    faults: &[(u64, Fault)],
-    kills: u64,
-) -> usize {
+fn read_through(seed: u64, url: &str, parts: usize, faults: &[(u64, Fault)], kills: u64) -> usize {
     stage(seed, 12, faults, async |net| {
-        let (_client, pool) = open(&net, 0, "", parts).await;
+        let (_client, pool) = open(&net, 0, url, parts).await;
         let mut tasks = Vec::new();
         for number in 0..12 {
             let kind = ["plain", "durable", "workflow"][number % 3];
             let options = TaskOptions::default().delay(ms(1_000 + 700 * number as u64));
             tasks.push(pool.enqueue_with(kind, "", options).await.unwrap());
         }
-        let mut fleet = Fleet { parameters, ..Fleet::new(&net, parts, Model::default().handlers()) };
+        let mut fleet = Fleet { url: url.to_owned(), ..Fleet::new(&net, parts, Model::default().handlers()) };
         fleet.start(3).await;
         let reading = join_all(tasks.iter().map(async |task| Reader::default().follow(task).await));
         let killing = async {
@@ -147,22 +141,29 @@ fn read_through(
 
 #[test]
 fn with_a_crash_at_each_checkpoint() {
-    assert!((0..3).map(|seed| read_through(seed, "?crash=always", 1, &[], 0)).sum::<usize>() > 30);
+    assert!(
+        (0..3)
+            .map(|seed| read_through(seed, &format!("memory://output-{seed}?crash=always"), 1, &[], 0))
+            .sum::<usize>()
+            > 30
+    );
 }
 
 #[test]
 fn with_kills_and_a_frozen_worker() {
     let frozen = [(2_500, Fault::Silence(3, Which::All, 9_000))];
     assert!(
-        (0..6).map(|seed| read_through(seed, "", 1 + seed as usize % 2 * 3, &frozen, 3)).sum::<usize>() > 30
+        (0..6).map(|seed| read_through(seed, REDIS, 1 + seed as usize % 2 * 3, &frozen, 3)).sum::<usize>()
+            > 30
     );
 }
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn with_failovers_that_lose_the_last_writes() {
     let lose =
         |seed: u64| [3_000, 6_000, 9_000, 14_000].map(|at| (at + mix(seed + at) % 900, Fault::Restart(350)));
-    assert!((0..12).map(|seed| read_through(seed, "", 1, &lose(seed), 0)).sum::<usize>() > 30);
+    assert!((0..12).map(|seed| read_through(seed, REDIS, 1, &lose(seed), 0)).sum::<usize>() > 30);
 }
 
 /// The handler writes after 10 s, and the server loses that. It writes nothing more, and goes on after 20 s.
@@ -178,7 +179,7 @@ fn neither_a_checkpoint_nor_the_end_is_stored_behind_a_lost_page() {
         if job.payload() == b"step" { job.once("step", slow).await } else { slow.await }.map(|_| "word")
     }
     stage(0, 2, &[(15_000, Fault::Restart(7_000))], async |net| {
-        let (_client, pool) = open(&net, 0, "", 1).await;
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
         let mut fleet = Fleet::new(&net, 1, Handlers::new().on("write", write));
         fleet.start(1).await;
         let tasks =
@@ -211,7 +212,7 @@ fn a_replay_is_silent_and_parallel_steps_discard_only_their_own_chunks() {
         job.sleep("last", ms(60_000)).await
     }
     stage(0, 2, &[], async |net| {
-        let (_client, pool) = open(&net, 0, "", 1).await;
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
         let tries = Arc::new(AtomicU64::new(0));
         let handlers = Handlers::new()
             .on("fan", move |job| fan_out(job, tries.clone()))
@@ -241,7 +242,7 @@ fn the_bounds_are_errors_and_published_values_outlast_a_new_beginning() {
         job.publish("other", "value").await.map(Done::from)
     }
     stage(0, 2, &[], async |net| {
-        let (_client, pool) = open(&net, 0, "", 1).await;
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
         let mut fleet = Fleet::new(&net, 1, Handlers::new().on("flood", flood));
         fleet.start(1).await;
         let task = pool.enqueue_with("flood", "", TaskOptions::default().retries(0)).await.unwrap();

@@ -9,7 +9,7 @@ use ponos::{Bytes, Error, ErrorKind, Pool, Result};
 use ponos_sim::run::stage;
 use tokio::time::{Instant, sleep};
 
-use super::{Fleet, ms, open};
+use super::{Fleet, REDIS, ms, open};
 
 /// The payloads of each call.
 #[derive(Clone, Default)]
@@ -74,7 +74,7 @@ fn a_thousand_queued_tasks_take_at_most_twelve_calls() {
         [(1, 1, 64, 50), (1, 1, 1, 0), (1, 3, 2, 50), (8, 1, 64, 50), (8, 2, 1, 0)]
     {
         stage(0, 4, &[], async |net| {
-            let (_client, pool) = open(&net, 0, "", parts).await;
+            let (_client, pool) = open(&net, 0, REDIS, parts).await;
             let tasks = add(&pool, 1_000, "500").await;
             // A backlog of another kind takes every free permit.
             pool.enqueue_many("other", vec![Bytes::new(); 300], BatchOptions::default()).await.unwrap();
@@ -97,7 +97,7 @@ fn a_thousand_queued_tasks_take_at_most_twelve_calls() {
 #[test]
 fn a_lone_task_waits_only_for_the_time_to_gather() {
     stage(0, 2, &[], async |net| {
-        let (_client, pool) = open(&net, 0, "", 1).await;
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
         let calls = Calls::default();
         let mut fleet = Fleet::new(&net, 1, calls.handlers(KindOptions::default().gather(ms(300))));
         fleet.start(1).await;
@@ -114,7 +114,7 @@ fn a_lone_task_waits_only_for_the_time_to_gather() {
 fn one_bad_task_is_the_only_dead_letter() {
     for (special, retries) in [("bad", 5), ("bad", 0), ("wrong", 1), ("slow", 0)] {
         stage(0, 2, &[], async |net| {
-            let (_client, pool) = open(&net, 0, "", 1).await;
+            let (_client, pool) = open(&net, 0, REDIS, 1).await;
             let tasks = add(&pool, 300, special).await;
             let calls = Calls::default();
             let options = KindOptions::default().retries(retries).time_limit(ms(10_000));
@@ -133,7 +133,7 @@ fn one_bad_task_is_the_only_dead_letter() {
 #[test]
 fn so_is_one_that_kills_its_worker() {
     stage(0, 12, &[], async |net| {
-        let (_client, pool) = open(&net, 0, "", 1).await;
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
         let tasks = add(&pool, 300, "deadly").await;
         let calls = Calls::default();
         let mut fleet = Fleet::new(&net, 1, calls.handlers(KindOptions::default()));
@@ -159,7 +159,7 @@ fn so_is_one_that_kills_its_worker() {
 #[test]
 fn a_cancel_ends_only_its_task_and_limits_count_tasks() {
     stage(0, 2, &[], async |net| {
-        let (_client, pool) = open(&net, 0, "", 1).await;
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
         pool.limit(&Whose::Kind("embed".into()), Limit { running: Some(30), ..Limit::default() })
             .await
             .unwrap();
@@ -185,7 +185,7 @@ fn a_refused_spend_sends_the_whole_call_back_and_durable_calls_are_refused() {
         Ok(jobs.iter().map(|job| Ok(Bytes::copy_from_slice(job.payload()))).collect())
     }
     stage(0, 2, &[], async |net| {
-        let (_client, pool) = open(&net, 0, "", 1).await;
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
         pool.limit_budget("rows", Budget::new(250, ms(60_000))).await.unwrap();
         let options = BatchOptions::default().task(TaskOptions::default().retries(0));
         let payloads: Vec<_> = (0..1_000).map(|number: usize| Bytes::from(number.to_string())).collect();

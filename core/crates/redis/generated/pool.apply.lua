@@ -4549,8 +4549,10 @@ local function read_window(stored, latest)
   end
   count, at = read('>I4', stored, at)
   for _ = 1, count do
-    local part, kind, fence, cost, due, behind = read('>I4I2c0I8I8I8', stored, at)
-    if due + 2000 > now then report(tickets, { part = part, kind = kind, fence = fence, cost = cost, due = due }) end
+    local part, kind, fence, shares_calls, cost, due, behind = read('>I4I2c0I8BI8I8', stored, at)
+    if due + 2000 > now then
+      report(tickets, { part = part, kind = kind, fence = fence, shares_calls = shares_calls, cost = cost, due = due })
+    end
     at = behind
   end
   return slots, tickets, deleted_at
@@ -4580,7 +4582,7 @@ local function save_meter(meter)
   end
   report(encoded, pack('>I4', #meter.tickets))
   for _, ticket in ipairs(meter.tickets) do
-    report(encoded, pack('>I4I2c0I8I8I8', ticket.part, #ticket.kind, ticket.kind, ticket.fence, ticket.cost, ticket.due))
+    report(encoded, pack('>I4I2c0I8BI8I8', ticket.part, #ticket.kind, ticket.kind, ticket.fence, ticket.shares_calls, ticket.cost, ticket.due))
     expiry = max(expiry, ticket.due + 2000)
   end
   if expiry > meter.deleted_at then set_timer(expiry, 'N' .. meter.key) end
@@ -4606,7 +4608,8 @@ end
 
 local function place_of(meter, own)
   for at, ticket in ipairs(meter.tickets) do
-    if ticket.part == own.part and ticket.kind == own.kind and ticket.fence == own.fence then return at - 1 end
+    local is_same_line = ticket.part == own.part and ticket.kind == own.kind and ticket.shares_calls == own.shares_calls
+    if is_same_line and ticket.fence == own.fence then return at - 1 end
   end
   return #meter.tickets
 end
@@ -4633,7 +4636,8 @@ local function due_hold(meter, ticket, due)
   local limit = meter.tenant and 't' .. meter.tenant or 'k' .. ticket.kind
   local kind = meter.tenant and ticket.kind or ''
   local expires = due + max(2000, min(floor(meter.period / 10), 10000))
-  return pack('>I4I4c0I2c0I2c0I8I8I8I8', ticket.part, #limit, limit, #kind, kind, #meter.budget, meter.budget, stamp(), due * 1000, pace_of(meter), expires)
+  local interval = ticket.shares_calls == 0 and pace_of(meter) or 0
+  return pack('>I4I4c0I2c0I2c0I8I8I8I8', ticket.part, #limit, limit, #kind, kind, #meter.budget, meter.budget, stamp(), due * 1000, interval, expires)
 end
 
 local function spent(slot, due, is_of_tenant, holds)
@@ -4655,13 +4659,14 @@ local function refuse_spend(meter, ticket)
 end
 
 commands[45] = function(command)
-  local token, budget, tenant, cost, part, kind, fence = read('>I4c0I2c0I2c0I8I4I2c0I8', command, 2)
+  local token, budget, tenant, cost, part, kind, fence, shares_calls = read('>I4c0I2c0I2c0I8I4I2c0I8B', command, 2)
   local slot = record('>I8', get('O' .. token))
   if slot then return spent(slot, 0, false, {}) end
   local rate, tenant_rate, period = record('>I8I8I8', get('$' .. budget))
   if not rate then return '\007' end
   if cost > min(rate, tenant_rate) then return '\008' .. blob('') end
-  local meters, ticket = meters_of(budget, tenant, rate, tenant_rate, period), { part = part, kind = kind, fence = fence, cost = cost }
+  local meters = meters_of(budget, tenant, rate, tenant_rate, period)
+  local ticket = { part = part, kind = kind, fence = fence, shares_calls = shares_calls, cost = cost }
   for _, meter in ipairs(meters) do
     ticket.due = due_of(meter, place_of(meter, ticket), cost)
     if ticket.due > now then return refuse_spend(meter, ticket) end

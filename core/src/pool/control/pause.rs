@@ -30,7 +30,8 @@ impl Pool {
         paused.await.map_err(|error| error.at("pool.pause", self.name()))
     }
 
-    /// Ends a pause, also one that was set with [`Limit::paused`], and any [hold](crate::pool::Job::hold_kind). The other limits stay, and so do pauses of other kinds and tenants.
+    /// Ends a pause, also one that was set with [`Limit::paused`], and any [hold](crate::pool::Job::hold_kind). The other limits
+    /// stay, and so do pauses of other kinds and tenants.
     ///
     /// *Errors*: `Invalid` for a bad name; `Closed`, `Timeout`, `Unavailable`. *Consistency*: idempotent. *Cost*: three round trips.
     #[boxed]

@@ -75,7 +75,7 @@ impl Runner {
         stored.map(drop)
     }
 
-    /// Stores the output that comes before a command. Returns what [`Writer::confirm`] gets once the command is applied.
+    /// Stores the output that comes before a command. Returns what `Writer::confirm` gets once the command is applied.
     #[boxed]
     pub(super) async fn flush_output_before(&self, run: &Run, command: &Command) -> Result<u32> {
         if let Some(record) = command.record() {

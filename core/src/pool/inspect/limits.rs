@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
-use ponos_pool_model::pool::control::hold::placeholder_limit;
+use ponos_model::map::value::Deadline;
+use ponos_pool_model::pool::control::hold::{TimedHold, holds_in, placeholder_limit};
 use ponos_pool_model::pool::control::limit::Limit;
 use ponos_pool_model::pool::inspect::why::LimitStatus;
 use ponos_pool_model::pool::keys;
@@ -28,7 +29,7 @@ pub struct Count {
     pub running: u64,
 }
 
-/// A limit or a pause that is set.
+/// A limit, a pause or a hold that is set.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct LimitInfo {
@@ -38,14 +39,31 @@ pub struct LimitInfo {
     pub limit: Limit,
     /// Whether nothing may start: by [`Pool::pause`], or by the limit.
     pub paused: bool,
+    /// Until when a handler has put it on [hold](crate::pool::Job::hold_kind).
+    pub held_until: Option<Deadline>,
     /// How many waiting tasks it counts.
     pub waiting: u64,
     /// How many running tasks it counts.
     pub running: u64,
 }
 
+/// When the hold that a handler has set ends.
+fn end_of_hold(holds: &[TimedHold], now: u64) -> Option<Deadline> {
+    let hold = holds.iter().find(|hold| hold.budget.is_empty())?;
+    hold.blocks_until(now).and_then(Deadline::new)
+}
+
+/// What a row of the table of limits applies to, if it limits, pauses or holds anything.
+fn subject_of_row(key: &[u8], row: Bytes, now: u64) -> Option<Whose> {
+    if let Some(name) = key.strip_prefix(&keys::timed_holds("")[..]) {
+        return end_of_hold(&holds_in(Some(row)), now).and_then(|_| Whose::of_key(name));
+    }
+    let name = key.strip_prefix(&keys::pause("")[..]).unwrap_or(key);
+    Whose::of_key(name).filter(|_| row != placeholder_limit())
+}
+
 impl Pool {
-    /// Returns all limits and pauses that are set, sorted.
+    /// Returns all limits, pauses and holds that are set, sorted.
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Cost*: three round trips for some hundreds.
     #[boxed]
@@ -54,19 +72,18 @@ impl Pool {
             if let Some(parted) = self.parts() {
                 return parted.limits().await;
             }
-            let (_pass, pause) = (self.shared.enter()?, keys::pause(""));
+            let _pass = self.shared.enter()?;
             self.shared.catch_up().await?;
-            let placeholder = placeholder_limit();
-            let name = |(key, row): (Bytes, Bytes)| {
-                Whose::of_key(key.strip_prefix(&pause[..]).unwrap_or(&key)).filter(|_| row != placeholder)
-            };
+            let now = self.shared.engine.now();
+            let name = |(key, row): (Bytes, Bytes)| subject_of_row(&key, row, now);
             let names: BTreeSet<Whose> =
                 self.shared.table(Table::Limits).await?.into_iter().filter_map(name).collect();
             let context = self.shared.read_limits(names.iter().map(Whose::key).collect()).await?;
-            let info = |(whose, LimitStatus { limit, paused, account, .. })| LimitInfo {
+            let info = |(whose, LimitStatus { limit, paused, account, holds, .. })| LimitInfo {
                 whose,
                 limit,
                 paused,
+                held_until: end_of_hold(&holds, now),
                 waiting: account.waiting,
                 running: account.running,
             };

@@ -99,8 +99,14 @@ impl PartedPool<'_> {
         for limit in lists.iter().flatten().filter(|limit| limit.paused) {
             *pauses.entry(limit.whose.clone()).or_default() += 1;
         }
-        let mut limits =
-            merged(lists, |each| each.whose.clone(), |sum, other| add!(sum += other: waiting running));
+        let mut limits = merged(
+            lists,
+            |each| each.whose.clone(),
+            |sum, other| {
+                add!(sum += other: waiting running);
+                sum.held_until = sum.held_until.max(other.held_until);
+            },
+        );
         for limit in &mut limits {
             let needed = if self.parts.is_divided(&limit.whose.key()) { parts } else { 1 };
             limit.paused = pauses.get(&limit.whose).is_some_and(|paused| *paused >= needed);

@@ -376,9 +376,14 @@ impl Run {
         matches!(&self.owner_of_permit().together, Together::Call(shared) if shared.jobs.len() > 1)
     }
 
+    /// Whether its kind has the option `together`.
+    pub(crate) const fn is_gathered(&self) -> bool {
+        !matches!(self.together, Together::No)
+    }
+
     /// Refuses durable calls: one task cannot be suspended or replayed without the others.
     pub(crate) fn check_alone(&self) -> Result<()> {
-        if matches!(self.together, Together::No) {
+        if !self.is_gathered() {
             return Ok(());
         }
         Err(Error::invalid(

@@ -159,13 +159,24 @@ impl Job {
     async fn ask_budget(&self, budget: &str, cost: u64, goes_back: bool) -> Result<Spent> {
         let pool = &self.runner.supervisor.pool;
         let fence = if goes_back { 0 } else { self.fence() };
-        let spender = Spender { part: self.runner.index as u32, kind: self.kind().into(), fence };
+        let spender = Spender {
+            part: self.runner.index as u32,
+            kind: self.kind().into(),
+            fence,
+            shares_calls: self.run.is_gathered(),
+        };
         let token = pool.shared.new_token();
         let tenant = self.tenant().into();
         let cost = cost.min(MAX_UNITS + 1);
         let spend = Arc::new(Command::Spend(Spend { token, budget: budget.into(), tenant, cost, spender }));
         let ask = || pool.apply_to_budget(&self.runner.pool, budget, spend.clone());
-        let answer = if goes_back { ask().await } else { self.retry_outages(ask).await };
+        let answer = match ask().await {
+            // Only this run can repeat the spend with its token. The next one would count it again.
+            Err(error) if error.is_outage() && (error.maybe_applied() || !goes_back) => {
+                self.retry_outages(ask).await
+            }
+            answer => answer,
+        };
         match answer {
             Ok(Reply::Spent(spent)) => Ok(spent),
             Ok(_) => Err(Error::internal("the engine has not answered the spend")),

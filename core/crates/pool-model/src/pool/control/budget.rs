@@ -46,6 +46,8 @@ structs! {
         pub kind: SmolStr,
         /// The fence of a handler that waits in its worker; 0 for the queued tasks.
         pub fence: u64,
+        /// Whether the tasks of the kind share calls.
+        pub shares_calls: bool,
     }
 
     /// A place in the line for a budget.
@@ -183,7 +185,7 @@ pub struct Meter {
 
 impl Meter {
     /// Keeps the tasks of a spender's kind queued until `due`. Afterwards they start one by one for a while, or most of them would only
-    /// be refused again.
+    /// be refused again. Tasks that share calls have to start together.
     #[must_use]
     pub fn hold(&self, spender: &Spender, due: u64, stamp: u64) -> DueHold {
         let (limit, kind) = match &self.tenant {
@@ -195,7 +197,7 @@ impl Meter {
             budget: self.budget.clone(),
             stamp,
             next: due * 1_000,
-            interval: self.window.pace(self.rate, self.period),
+            interval: if spender.shares_calls { 0 } else { self.window.pace(self.rate, self.period) },
             expires: due + (self.period / PACED_SHARE_OF_PERIOD).clamp(MIN_PACED_MS, MAX_PACED_MS),
         };
         DueHold { part: spender.part, limit: limit.into(), hold }

@@ -3,7 +3,7 @@
 //! A chunk of a step counts if that step is done. A chunk outside of steps counts if a checkpoint has followed it, or its run ends the task.
 //! Relies on: each page is stored before the next one, and before the checkpoint or the end that follows it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
 use ponos_model::hash;
@@ -14,7 +14,6 @@ use super::{Chunk, MAX_OUTPUT_BYTES, MAX_PUBLISHED_BYTES, Mark, Page, Passage, P
 use crate::pool::checkpoint::CheckpointState;
 use crate::pool::command::{Append, Claim, Record};
 use crate::pool::durable::journal::Journal;
-use crate::pool::keys::{Fields, Key};
 use crate::pool::wire::Wire;
 
 /// About what a page takes at the engine beside its own bytes.
@@ -58,11 +57,10 @@ struct Sent {
 /// The chunks outside of steps that earlier runs have written, and this one has not.
 #[derive(Debug, Default)]
 struct Earlier {
-    by_fingerprint: BTreeMap<u64, usize>,
+    /// Their texts in order, by their [`Source::cursor`].
+    texts: BTreeMap<u64, VecDeque<Bytes>>,
     /// The mark behind them.
     mark: Mark,
-    /// Whether this run has written another text in the place of one.
-    has_changed: bool,
 }
 
 /// The output and the published values of a task, as its run knows them.
@@ -79,10 +77,6 @@ pub struct Writer {
     has_new_output: bool,
     has_new_values: bool,
     sent: Sent,
-}
-
-fn fingerprint(source: &Source, text: &[u8]) -> u64 {
-    hash::stable(&Key::new().number(source.cursor).then(text))
 }
 
 impl Writer {
@@ -108,7 +102,7 @@ impl Writer {
         writer.discard_unconfirmed(journal);
         writer.earlier.mark = writer.marks.last().cloned().unwrap_or_default();
         for chunk in writer.chunks.iter().filter(|chunk| !chunk.source.is_step) {
-            *writer.earlier.by_fingerprint.entry(fingerprint(&chunk.source, &chunk.text)).or_default() += 1;
+            writer.earlier.texts.entry(chunk.source.cursor).or_default().push_back(chunk.text.clone());
         }
         writer
     }
@@ -134,7 +128,7 @@ impl Writer {
             Some(step) => Source { is_step: true, step, cursor: 0 },
             None => Source { cursor: journal.replay.cursor(), ..Source::default() },
         };
-        if text.is_empty() || (!source.is_step && self.earlier.take(fingerprint(&source, &text), journal)) {
+        if text.is_empty() || (!source.is_step && self.earlier.take(source.cursor, &text, journal)) {
             return Ok(());
         }
         let chunk = Chunk::behind(self.hash_before(self.chunks.len()), source, text);
@@ -302,19 +296,12 @@ impl Writer {
 impl Earlier {
     /// Returns whether a chunk is a repeat. That is so if its text is known, or if the replay has not reached the mark yet: a text may
     /// have the time in it.
-    fn take(&mut self, fingerprint: u64, journal: &Journal) -> bool {
+    fn take(&mut self, cursor: u64, text: &Bytes, journal: &Journal) -> bool {
+        let Some(texts) = self.texts.get_mut(&cursor) else { return false };
         let is_before_mark = self.mark.is_suspension || !journal.replay.has_begun(&self.mark.checkpoint);
-        let is_replaying = is_before_mark && journal.is_replaying();
-        // The texts that this run has replaced must not hide new chunks.
-        if self.has_changed && !is_replaying {
-            self.by_fingerprint.clear();
-        }
-        match self.by_fingerprint.remove(&fingerprint) {
-            Some(1) => {}
-            Some(count) => _ = self.by_fingerprint.insert(fingerprint, count - 1),
-            None if is_replaying && !self.by_fingerprint.is_empty() => self.has_changed = true,
-            None => return false,
-        }
-        true
+        let place = texts.iter().position(|known| known == text);
+        // A changed text stands for the next known one, which must not hide a new chunk later.
+        let place = place.or_else(|| (is_before_mark && journal.is_replaying()).then_some(0));
+        place.and_then(|place| texts.remove(place)).is_some()
     }
 }

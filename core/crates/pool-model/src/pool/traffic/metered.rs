@@ -29,8 +29,12 @@ impl Traffic {
                 Command::Budget((budget, if self.one_in(8) { Bytes::new() } else { rates.encode() }))
             }
             2..8 => {
-                let spender =
-                    Spender { part: 0, kind: self.name("kind", 3), fence: self.pick(&[0, 0, 0, 7]) };
+                let spender = Spender {
+                    part: 0,
+                    kind: self.name("kind", 3),
+                    fence: self.pick(&[0, 0, 0, 7]),
+                    shares_calls: self.one_in(6),
+                };
                 let token = self.spend_token();
                 Command::Spend(Spend { token, budget, tenant: self.tenant(), cost: self.below(45), spender })
             }

@@ -15,8 +15,10 @@ local function read_window(stored, latest)
   end
   count, at = read('<Layout.U32>', stored, at)
   for _ = 1, count do
-    local part, kind, fence, cost, due, behind = read('<Ticket>', stored, at)
-    if due + <TICKET_GRACE_MS> > now then report(tickets, { part = part, kind = kind, fence = fence, cost = cost, due = due }) end
+    local part, kind, fence, shares_calls, cost, due, behind = read('<Ticket>', stored, at)
+    if due + <TICKET_GRACE_MS> > now then
+      report(tickets, { part = part, kind = kind, fence = fence, shares_calls = shares_calls, cost = cost, due = due })
+    end
     at = behind
   end
   return slots, tickets, deleted_at
@@ -46,7 +48,7 @@ local function save_meter(meter)
   end
   report(encoded, pack('<Layout.U32>', #meter.tickets))
   for _, ticket in ipairs(meter.tickets) do
-    report(encoded, pack('<Ticket>', ticket.part, #ticket.kind, ticket.kind, ticket.fence, ticket.cost, ticket.due))
+    report(encoded, pack('<Ticket>', ticket.part, #ticket.kind, ticket.kind, ticket.fence, ticket.shares_calls, ticket.cost, ticket.due))
     expiry = max(expiry, ticket.due + <TICKET_GRACE_MS>)
   end
   if expiry > meter.deleted_at then set_timer(expiry, '<Timer.Name>' .. meter.key) end
@@ -72,7 +74,8 @@ end
 -- How many tickets are ahead of the spender of this one.
 local function place_of(meter, own)
   for at, ticket in ipairs(meter.tickets) do
-    if ticket.part == own.part and ticket.kind == own.kind and ticket.fence == own.fence then return at - 1 end
+    local is_same_line = ticket.part == own.part and ticket.kind == own.kind and ticket.shares_calls == own.shares_calls
+    if is_same_line and ticket.fence == own.fence then return at - 1 end
   end
   return #meter.tickets
 end
@@ -99,7 +102,8 @@ local function due_hold(meter, ticket, due)
   local limit = meter.tenant and '<Key.TENANT_LIMIT>' .. meter.tenant or '<Key.KIND_LIMIT>' .. ticket.kind
   local kind = meter.tenant and ticket.kind or ''
   local expires = due + max(<MIN_PACED_MS>, min(floor(meter.period / <PACED_SHARE_OF_PERIOD>), <MAX_PACED_MS>))
-  return pack('<DueHold>', ticket.part, #limit, limit, #kind, kind, #meter.budget, meter.budget, stamp(), due * 1000, pace_of(meter), expires)
+  local interval = ticket.shares_calls == 0 and pace_of(meter) or 0
+  return pack('<DueHold>', ticket.part, #limit, limit, #kind, kind, #meter.budget, meter.budget, stamp(), due * 1000, interval, expires)
 end
 
 local function spent(slot, due, is_of_tenant, holds)
@@ -121,13 +125,14 @@ local function refuse_spend(meter, ticket)
 end
 
 commands[<Command.Spend>] = function(command)
-  local token, budget, tenant, cost, part, kind, fence = read('<Arguments.Spend>', command, <Offset.BEHIND_TAG>)
+  local token, budget, tenant, cost, part, kind, fence, shares_calls = read('<Arguments.Spend>', command, <Offset.BEHIND_TAG>)
   local slot = record('<Layout.U64>', get('<Key.TOKEN>' .. token))
   if slot then return spent(slot, 0, false, {}) end
   local rate, tenant_rate, period = record('<Rates>', get('<Key.BUDGET>' .. budget))
   if not rate then return '<Reply.NotFound>' end
   if cost > min(rate, tenant_rate) then return '<Reply.Limited>' .. blob('') end
-  local meters, ticket = meters_of(budget, tenant, rate, tenant_rate, period), { part = part, kind = kind, fence = fence, cost = cost }
+  local meters = meters_of(budget, tenant, rate, tenant_rate, period)
+  local ticket = { part = part, kind = kind, fence = fence, shares_calls = shares_calls, cost = cost }
   for _, meter in ipairs(meters) do
     ticket.due = due_of(meter, place_of(meter, ticket), cost)
     if ticket.due > now then return refuse_spend(meter, ticket) end
