@@ -170,6 +170,8 @@ fn durable(root: &Path) -> Vec<Peer> {
     vec![
         our_python(root, "durable", "ponos python", &["with_ponos.py"]),
         our_python(root, "durable", "ponos python, postgres", &["with_ponos.py", "--engine", "postgres"]),
+        our_python(root, "durable", "ponos output", &["output.py"]),
+        our_python(root, "durable", "ponos output, postgres", &["output.py", "--engine", "postgres"]),
         their_python(root, "durable", "temporal"),
         their_python(root, "durable", "dbos"),
     ]

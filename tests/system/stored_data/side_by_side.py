@@ -89,6 +89,41 @@ def test_an_earlier_release_shares_a_pool(server: fixture.Server, commit: str) -
             old.kill()
 
 
+def test_0_4_0_obeys_a_hold_and_shares_a_kind_whose_tasks_this_release_gathers(server):
+    program = """if True:
+        import sys, time, ponos.sync
+        pool = ponos.sync.open(sys.argv[1]).pool("p", codec=ponos.json)
+        pool.work({"call": lambda job: time.time(), "embed": lambda job: time.sleep(0.01) or "old"}).ended()
+    """
+
+    def refused(job):
+        job.output("refused")
+        job.hold_kind(4.0)
+
+    def embed(jobs):
+        time.sleep(0.2)
+        return ["new"] * len(jobs)
+
+    with ponos.sync.open(server.url) as client:
+        pool = client.pool("p", codec=ponos.json)
+        with pool.work({"call": refused}):
+            task = pool.enqueue("call", None)
+            until(lambda: task.why().cause == "hold", lambda: str(task.why()))
+        [held_until] = [limit.held_until for limit in pool.limits()]
+        with subprocess.Popen([python_of(V0_4_0), "-c", program, server.url]) as old:
+            try:
+                assert task.result(timeout=60) >= held_until - 0.01
+                assert task.output() == []
+                assert pool.limits() == []
+                with pool.work(
+                    {"embed": ponos.many(embed)}, defaults={"embed": {"together": 10}}, concurrency=1
+                ):
+                    batch = pool.enqueue_many("embed", [None] * 500)
+                    assert {pool.task(each).result(timeout=60) for each in batch.tasks} == {"old", "new"}
+            finally:
+                old.kill()
+
+
 #: Keeps the work called "long" if it is told to, and notes all else that it has done.
 MEMBER = """if True:
     import asyncio, sys, ponos

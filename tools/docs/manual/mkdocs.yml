@@ -54,6 +54,7 @@ nav:
           - tenants.md
           - durable.md
           - workflows.md
+          - metered.md
           - residents.md
           - python-workers.md
       - Data:
