@@ -46,6 +46,7 @@ nav:
   - Home: index.md
   - Installing: install.md
   - Tutorial: tutorial.md
+  - Glossary: glossary.md
   - Guides:
       - Worker pools:
           - pool.md
@@ -124,6 +125,12 @@ nav:
           - languages/go.md
           - languages/kotlin.md
           - languages/rust.md
+      - Upgrading to a release:
+          - upgrading/0.5.0.md
+          - upgrading/0.4.0.md
+          - upgrading/0.3.0.md
+          - upgrading/0.2.0.md
+          - upgrading/0.1.0.md
   - Choosing:
       - comparison.md
       - benchmarks.md

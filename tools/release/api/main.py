@@ -4,7 +4,7 @@ tests/records/api/RELEASE/SURFACE.txt is a listing. Those of Python, Node and Ru
 release gave it, and the language's own type checker compiles them against this tree. That of Go is the package's declarations, which
 apidiff compares. The others are compared with the source or the installed packages. No old commit is built.
 
-tests/records/api/RELEASE/exceptions.toml has the names that could not be kept, each with words that docs/upgrading.md has to say about it.
+tests/records/api/RELEASE/exceptions.toml has the names that could not be kept, each with words that docs/upgrading/0.1.0.md has to say about it.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from tracing_api import Tracing
 from urls_api import Urls
 
 LISTINGS = ROOT / "tests/records/api"
-GUIDE = "docs/upgrading.md"
+GUIDE = "docs/upgrading/0.1.0.md"
 SURFACES: dict[str, type[Surface]] = {
     "python": Python,
     "node": Node,
