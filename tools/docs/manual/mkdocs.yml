@@ -106,13 +106,19 @@ nav:
           - reference/errors.md
           - reference/limits.md
           - reference/metrics.md
+          - reference/tracing.md
           - reference/celery.md
           - api.md
       - Exact rules:
           - guarantees.md
           - reference/pool.md
           - reference/streams.md
+          - reference/lifetimes.md
           - reference/values.md
+          - reference/parts.md
+          - reference/testing.md
+          - reference/export.md
+          - reference/postgres.md
           - reference/redis.md
           - reference/lost-keys.md
           - reference/ring.md
