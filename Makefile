@@ -1,6 +1,6 @@
 # Thin on purpose: each target is a script of tools/, or one cargo command. `make help` lists them.
 .DEFAULT_GOAL := help
-.PHONY: help toolchains setup develop ci ci-long demo demo-pool demo-ring check test test-map test-stream test-pool test-ring test-full verify generate docs fix bench soak mutants package record release
+.PHONY: help toolchains setup develop ci ci-long demo demo-pool demo-ring check test test-map test-stream test-pool test-ring test-full verify generate docs fix bench soak mutants package record release prepare-release
 
 # LANG is also the locale's name in every environment: it means a language only on make's own command line,
 # and then it is kept from the programs, whose locale it is not.
@@ -30,7 +30,7 @@ ci ci-long test-full: export STRICT ?= 1
 ci ci-long: export RUSTC_WORKSPACE_WRAPPER := $(CURDIR)/tools/lint/clippy-rustc.sh
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z -]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z -]+:.*## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 # `make test` is the only target that needs no Go.
 toolchains:
@@ -59,7 +59,7 @@ test: ## set up and test Rust, Python and Node, on memory, SQLite and Redis: [ON
 	@$(TIER) test
 
 ci: toolchains ## formats, test, then lints, types, released APIs, the simulator, Postgres, Go, Kotlin and the system suites: [ONLY=…] [BUILT=1] [PART=… of ci-long]
-	@$(if $(ONLY),,$(TIER) formats)
+	@$(if $(ONLY),,$(TIER) formats $(if $(RESUME),&& $(TIER) test))
 	@$(TIER) ci $(if $(PART),long)
 
 ci-long: toolchains ## the slow tests, which CI need not run each time: [PART=1…6|commit] [ONLY=…] [BUILT=1]
@@ -68,7 +68,7 @@ ci-long: toolchains ## the slow tests, which CI need not run each time: [PART=1�
 test-map test-stream test-pool test-ring: toolchains ## the tests of one primitive, in all languages
 	@PONOS_PRIMITIVE=$(@:test-%=%) $(TIER) primitive
 
-test-full: toolchains ## before a release: ci and ci-long, then optimised packages, installs, other releases and servers, all seeds
+test-full: toolchains ## before a release: ci and ci-long, then optimised packages, installs, other releases and servers, all seeds: [RESUME=1]
 	@$(if $(ONLY),,$(MAKE) --no-print-directory ci PART=all)
 	@$(TIER) full
 
@@ -123,3 +123,6 @@ record: ## put this version on record for later releases: API listings, stored d
 
 release: toolchains ## build the packages with all optimisations, the sdist, the crates and the tagged repository ponos-go
 	@tools/release/release.sh
+
+prepare-release: toolchains ## record, test-full and release in one; a second run repeats only the stages whose inputs have changed
+	@tools/release/prepare.sh

@@ -1,10 +1,12 @@
 """The real table of stages, and the set-up that it names."""
 
 import os
+import re
 import subprocess
 import tomllib
 from pathlib import Path
 
+import passes
 import table
 
 ROOT = Path(__file__).parents[3]
@@ -68,3 +70,24 @@ def test_each_system_suite_runs_in_every_tier_that_a_marker_can_name():
     for tier in ("ci", "long", "full"):
         names = {stage.name for stage in STAGES.select([tier])}
         assert {f"suite: {suite.replace('_', ' ')}" for suite in suites} <= names
+
+
+def test_each_entry_of_the_inputs_matches_a_stage_and_each_pattern_a_file():
+    inputs = passes.Inputs.read(ROOT / passes.INPUTS)
+    files = subprocess.check_output(["git", "ls-files"], cwd=ROOT, text=True).splitlines()
+    for names in inputs.entries:
+        assert any(re.fullmatch(names, stage.name) for stage in STAGES.stages), names
+    for pattern in {pattern for stage in STAGES.stages for pattern in inputs.patterns_of(stage.name)}:
+        assert any(passes.is_selected(file, [pattern.removeprefix("!")]) for file in files), pattern
+
+
+def test_a_stage_reads_the_files_that_its_command_names_and_the_pages_that_its_suite_opens():
+    inputs = passes.Inputs.read(ROOT / passes.INPUTS)
+    files = subprocess.check_output(["git", "ls-files"], cwd=ROOT, text=True).splitlines()
+    for stage in STAGES.stages:
+        paths = re.findall(r"\b(?:tests|tools)/[\w./-]+", stage.run)
+        named = [file for file in files if any(file == path or file.startswith(f"{path}/") for path in paths)]
+        sources = [(ROOT / file).read_text() for file in named if file.endswith((".py", ".mjs"))]
+        pages = [page for source in sources for page in re.findall(r'"(docs/[\w/-]+\.md)"', source)]
+        wanted = [file for file in named if not file.endswith(".md")] + pages
+        assert inputs.files_of(stage.name, wanted) == wanted, stage.name

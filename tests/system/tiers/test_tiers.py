@@ -24,7 +24,7 @@ lanes = { tests = { width = 2 }, serial = { width = 1 }, make = { width = 1 } }
 def in_an_empty_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(main, "PRELUDE", "")
-    for name in ("BUILT", "KEEP_GOING", "PART", "STRICT"):
+    for name in ("BUILT", "KEEP_GOING", "PART", "RESUME", "STRICT"):
         monkeypatch.delenv(name, raising=False)
 
 
@@ -245,3 +245,71 @@ def test_a_wrong_table_is_refused():
 def test_the_end_of_the_output_names_the_tests_that_have_failed(capsys):
     assert not passes(stage("rust", 'echo "   FAIL [ 1s] pool::limits"; seq 100; false'))
     assert capsys.readouterr().out.splitlines()[-2] == "rust: FAIL [ 1s] pool::limits"
+
+
+INPUTS = """
+lists.code = ["src/*", "!*.md"]
+inputs = [{ stages = "suite: (.*)", reads = ["@code", "tests/{}/*"] }]
+"""
+
+
+@pytest.fixture
+def resumed(monkeypatch):
+    """Runs stages in a repository, and returns the names of those that have run."""
+    subprocess.run(["git", "init", "--quiet"], check=True)
+    files = {
+        ".gitignore": "/target\n/stages.toml",
+        "tools/test/inputs.toml": INPUTS,
+        "tools/release/README.md": "",
+    }
+    for name in ("src/pool.rs", "src/notes.md", "tests/a_b/test.py", "tests/c/test.py"):
+        files[name] = ""
+    for name, text in files.items():
+        Path(name).parent.mkdir(parents=True, exist_ok=True)
+        Path(name).write_text(text)
+
+    def run(last="true", tier="test"):
+        monkeypatch.setenv("RESUME", "1")
+        Path("target").mkdir(exist_ok=True)
+        Path("target/ran").write_text("")
+        passes(
+            stage("build", "echo build >>target/ran", tiers=[]),
+            stage("suite: a b", "echo a >>target/ran", needs=["build"], lane="serial"),
+            stage("suite: c", f"echo c >>target/ran; {last}", needs=["build"], lane="serial"),
+            tier=tier,
+        )
+        return Path("target/ran").read_text().split()
+
+    return run
+
+
+def test_a_resumed_run_repeats_only_what_has_failed_or_changed(resumed):
+    failing = "test -f target/mended"
+    assert resumed(failing) == ["build", "a", "c"]
+    Path("target/mended").touch()
+    assert resumed(failing) == ["build", "c"]
+    assert resumed(failing) == []
+    assert resumed() == ["build", "c"]
+    for file, ran in [
+        ("src/notes.md", []),
+        ("tests/a_b/test.py", ["build", "a"]),
+        ("tests/c/new.py", ["build", "c"]),
+        ("src/pool.rs", ["build", "a", "c"]),
+    ]:
+        Path(file).write_text("changed")
+        assert resumed() == ran, file
+
+
+def test_a_pass_counts_only_for_its_tier_and_its_settings(resumed, monkeypatch):
+    resumed()
+    assert resumed(tier="test full") == ["build", "a", "c"]
+    assert resumed(tier="full") == []
+    monkeypatch.setenv("PONOS_KILLS", "1")
+    assert resumed() == ["build", "a", "c"]
+
+
+def test_a_stage_whose_input_changes_while_it_runs_has_not_passed(resumed):
+    editing = "test -f target/edited || echo edit >tests/c/test.py; touch target/edited"
+    resumed(editing)
+    Path("tests/c/test.py").write_text("")
+    assert resumed(editing) == ["build", "c"]

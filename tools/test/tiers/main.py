@@ -4,6 +4,7 @@ ONLY=PATTERN   selects stages by a regular expression; those that they need run 
 PART=N         selects one part of a tier that has parts; PART=commit lets the commit choose it
 STRICT=1       fails a stage that skips a test for a reason which its tier does not expect
 KEEP_GOING=1   goes on after a stage has failed
+RESUME=1       leaves out each stage that has passed in such a run, if its files in tools/test/inputs.toml are the same
 """
 
 import argparse
@@ -18,6 +19,7 @@ from pathlib import Path
 import logs
 import scheduler
 import table
+from passes import Passes
 from scheduler import Outcome
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -71,7 +73,7 @@ def print_tests(outcome: Outcome, config: table.Table) -> None:
         print(f"{outcome.stage.name}: {line[:MAX_LINE_CHARACTERS]}")
 
 
-def play(stages: list[table.Stage], config: table.Table, folder: Path) -> bool:
+def play(stages: list[table.Stage], config: table.Table, folder: Path, passes: Passes | None) -> bool:
     """Runs stages until one fails, and reports on them, also if the run is stopped."""
     is_strict = os.environ.get("STRICT") == "1"
     keeps_going = os.environ.get("KEEP_GOING") == "1"
@@ -83,6 +85,8 @@ def play(stages: list[table.Stage], config: table.Table, folder: Path) -> bool:
                 if is_strict and outcome.failure is None and unexpected_skips(outcome, config):
                     outcome = replace(outcome, failure="a test was skipped; STRICT=0 allows that")
                 outcomes.append(outcome)
+                if passes and outcome.failure is None:
+                    passes.add(outcome.stage)
                 if outcome.log and outcome.stage.lane == table.MAKE_LANE:
                     print(outcome.log.read_text(), end="")  # It has the times of its own stages.
                 minutes, seconds = divmod(int(time.monotonic() - began), 60)
@@ -110,16 +114,25 @@ def run(config: table.Table, *tiers: str) -> bool:
     part = table.chosen_part(os.environ.pop("PART", ""), config.tier(tiers[-1]))
     os.environ.pop("MAKEFLAGS", None)
     os.environ.pop("FORCE_COLOR", None)  # The output goes to files, and tests compare that of their children.
-    stages = config.select([*tiers], pattern, is_built, part)
+    passes = Passes(config) if os.environ.pop("RESUME", "") == "1" else None
+    if passes and is_built:
+        raise table.TableError(
+            "RESUME=1 does not go with BUILT=1: a pass has to be that of the present files"
+        )
+    if passes:
+        stages = config.select([*tiers], pattern, part=part, has_passed=passes.has)
+    else:
+        stages = config.select([*tiers], pattern, is_built, part)
     earlier = config.tier(tiers[0]).begins_with
-    if earlier and not pattern:
+    # A resumed tier may build nothing, so this one cannot rely on it.
+    if earlier and not pattern and not passes:
         stages = config.after_make(earlier, stages)
     stages = table.with_setup(stages)
     folder = LOGS / tiers[0]
     folder.mkdir(parents=True, exist_ok=True)
     title = " and ".join(tiers) + (f", part {part}" if part else "")
     print(f"{title}: {len(stages)} stages; their output is in {folder}", flush=True)
-    return play(stages, config, folder)
+    return play(stages, config, folder, passes)
 
 
 def main() -> None:

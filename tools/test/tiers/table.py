@@ -3,6 +3,7 @@
 import re
 import subprocess
 import tomllib
+from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -64,13 +65,22 @@ class Table:
     tiers: dict[str, Tier]
 
     def select(
-        self, tiers: list[str], pattern: str = "", is_built: bool = False, part: int = 0
+        self,
+        tiers: list[str],
+        pattern: str = "",
+        is_built: bool = False,
+        part: int = 0,
+        has_passed: Callable[[str, Stage], bool] = lambda _tier, _stage: False,
     ) -> list[Stage]:
         """The stages of some tiers whose names match, with all that they need unless that is built.
 
         A suite runs once for each of its tiers, because it has other tests in each. A build runs once.
+        A stage that has passed runs only if another one needs it.
         """
         own = {tier: self.matching(tier, pattern, part) for tier in tiers}
+        for tier, names in own.items():
+            passed = {stage.name for stage in self.stages if stage.name in names and has_passed(tier, stage)}
+            names.difference_update(passed)
         needed: set[str] = set()
         for stage in reversed(self.stages):
             is_wanted = stage.name in needed or any(stage.name in names for names in own.values())
