@@ -1850,12 +1850,12 @@ func (t *Task[T]) Output(ctx context.Context) ([]OutputItem, error) {
 // NextOutput waits for output behind the cursor of an earlier item, or from the start if that is empty text. It returns
 // no item once the task is done and all is read.
 //
-// Errors: [ErrInvalid] for a text that is no cursor; after the last output, [ErrConflict] if the task was given up or
-// cancelled.
+// Errors: [ErrInvalid] for a text that is no cursor; [ErrTimeout] if the time to wait is over; after the last output,
+// [ErrConflict] if the task was given up or cancelled.
 // Consistency: a reader that obeys each discard ends with the output of the tries that count, from any cursor.
 // Cost: two round trips.
-func (t *Task[T]) NextOutput(ctx context.Context, after string) ([]OutputItem, error) {
-	return do(ctx, t.handle, "task.next_output", all(readOutputItem), after)
+func (t *Task[T]) NextOutput(ctx context.Context, after string, options OutputOptions) ([]OutputItem, error) {
+	return do(ctx, t.handle, "task.next_output", all(readOutputItem), after, options.record())
 }
 
 // Published returns the value that its handler has published last under this name; nothing if there is none when the
@@ -1960,8 +1960,8 @@ func (t *Task[T]) WatchProgress(ctx context.Context) iter.Seq2[string, error] {
 // Errors: as NextOutput.
 func (t *Task[T]) WatchOutput(ctx context.Context, after string) iter.Seq2[OutputItem, error] {
 	return func(yield func(OutputItem, error) bool) {
-		items, err := t.NextOutput(ctx, after)
-		for ; len(items) > 0; items, err = t.NextOutput(ctx, items[len(items)-1].Cursor) {
+		items, err := t.NextOutput(ctx, after, OutputOptions{})
+		for ; len(items) > 0; items, err = t.NextOutput(ctx, items[len(items)-1].Cursor, OutputOptions{}) {
 			for _, item := range items {
 				if !yield(item, nil) {
 					return
@@ -3458,8 +3458,8 @@ func (j *Job[T]) Spend(ctx context.Context, budget string, estimate int) (string
 // Settle replaces the estimate of a Spend with its true cost. What that frees goes to the tasks that wait.
 //
 // Errors: [ErrInvalid] for a text that is no receipt.
-// Consistency: only the first call for a receipt counts, and only in the run that has got it. If the engine cannot be
-// reached, the estimate stays, with a warning.
+// Consistency: only the first call for a receipt counts. A later step of its task may make it, unless the worker has
+// died in between. If the engine cannot be reached, the estimate stays, with a warning.
 // Cost: one round trip, which concurrent calls share.
 func (j *Job[T]) Settle(ctx context.Context, receipt string, cost int) error {
 	return tell(ctx, j.handle, "job.settle", receipt, cost)

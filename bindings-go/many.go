@@ -31,32 +31,41 @@ func Many[T any](run func(ctx context.Context, jobs []*Job[T]) ([]Outcome[T], er
 		if err != nil {
 			return none, err
 		}
+		given := append([]*Job[T](nil), jobs...) // run may sort it, and its outcomes are then in the new order
 		var outcomes []Outcome[T]
 		if len(jobs) > 0 { // all may have been canceled just now
-			if outcomes, err = run(ctx, append([]*Job[T](nil), jobs...)); err != nil {
+			if outcomes, err = run(ctx, given); err != nil {
 				return none, err
 			}
 		}
-		return none, tell(context.Background(), call.handle, "job.end_gathered", packEnds(jobs, outcomes))
+		return none, tell(context.Background(), call.handle, "job.end_gathered", packEnds(jobs, given, outcomes))
 	}
 }
 
-// packEnds has one end for each outcome. The core refuses another number than that of the jobs.
-func packEnds[T any](jobs []*Job[T], outcomes []Outcome[T]) (ends list) {
-	const doneWithoutResult = uint64(0)
-	if outcomes == nil {
-		return listed(make([]uint64, len(jobs)))
+// packEnds has one end for each outcome, with the place of its job. The core refuses an end without a job.
+func packEnds[T any](jobs, given []*Job[T], outcomes []Outcome[T]) (ends list) {
+	places := make(map[*Job[T]]uint64, len(jobs))
+	for place, job := range jobs {
+		places[job] = uint64(place)
+		if outcomes == nil {
+			ends.add(uint64(place))
+		}
 	}
 	for at, outcome := range outcomes {
+		var job *Job[T]
+		if at < len(given) {
+			job = given[at]
+		}
+		place, isKnown := places[job]
 		switch {
+		case !isKnown:
+			ends.add(uint64(len(jobs)))
 		case outcome.Err != nil:
-			ends.add([]any{doneWithoutResult, nil, storable(outcome.Err)})
-		case at < len(jobs):
-			// A result that cannot be encoded has given its task up.
-			encoded, _ := jobs[at].encodeResult("pool.work", outcome.Result)
-			ends.add([]any{doneWithoutResult, encoded})
+			ends.add([]any{place, nil, storable(outcome.Err)})
 		default:
-			ends.add(doneWithoutResult)
+			// A result that cannot be encoded has given its task up.
+			encoded, _ := job.encodeResult("pool.work", outcome.Result)
+			ends.add([]any{place, encoded})
 		}
 	}
 	return ends

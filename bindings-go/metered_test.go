@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -46,6 +47,7 @@ func diesOf[T any](t *testing.T, task *Task[T], says string) {
 func TestEachTaskOfACallHasItsOwnOutcome(t *testing.T) {
 	quiet(t)
 	root := func(_ context.Context, jobs []*Job[float64]) (outcomes []Outcome[float64], _ error) {
+		slices.Reverse(jobs) // the outcomes then follow the new order
 		for _, job := range jobs {
 			outcome := Outcome[float64]{Result: math.Sqrt(ok(job.Payload()))}
 			if outcome.Result == 0 {
@@ -71,7 +73,7 @@ func TestAWrongNumberOfOutcomesFailsAllTasksOfTheCall(t *testing.T) {
 		}
 		_, pool := meteredPool(t, Many(wrong), fullCalls(2))
 		for _, task := range addEach(t, pool, 0, 1, 2) {
-			diesOf(t, task, fmt.Sprint(1+extra, " results for 1"))
+			diesOf(t, task, fmt.Sprint("tasks=1 results=", 1+extra))
 		}
 	}
 }

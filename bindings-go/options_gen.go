@@ -444,6 +444,19 @@ func (o OpenOptions) record() *record {
 	return given
 }
 
+// OutputOptions: options of waiting for output.
+type OutputOptions struct {
+
+	// Timeout: how long the call waits at most. The task goes on after that. Default: no limit.
+	Timeout time.Duration
+}
+
+func (o OutputOptions) record() *record {
+	given := new(record)
+	given.add("timeout", unless(o.Timeout, 0))
+	return given
+}
+
 // PauseOptions: what is paused or resumed: a kind, a tenant, or without either the whole pool.
 type PauseOptions struct {
 

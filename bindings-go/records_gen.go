@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "7bbe0e24c3254b19"
+var schema = "264c1201fd793b9d"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string

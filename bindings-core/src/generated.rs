@@ -1979,7 +1979,8 @@ fn task_output(on: &Object, _: &mut Args) -> Result<Begun> {
 fn task_next_output(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Task = target(on)?;
     let after = args.take("the after")?;
-    Ok(waits(on.next_output(after)))
+    let options = args.options()?;
+    Ok(waits(on.next_output(after, options)))
 }
 
 fn task_published(on: &Object, args: &mut Args) -> Result<Begun> {
@@ -3912,6 +3913,14 @@ impl Options for api::OpenOptions {
             key: args.option("key")?,
             sentinel_password: args.option("sentinel_password")?,
         })
+    }
+}
+
+impl Options for api::OutputOptions {
+    const NAMES: &'static [(&'static str, Option<&'static str>)] = &[("timeout", None)];
+
+    fn read(args: &mut Args) -> Result<Self> {
+        Ok(Self { timeout: args.option("timeout")? })
     }
 }
 

@@ -105,7 +105,7 @@ class MeteredTest {
             story { client ->
                 val pool = client.pool("p", Codec.text)
                 pool.work(defaults = fullCalls(2)) { onMany("a") { List(it.size + extra) { Result.success("x") } } }
-                for (task in pool.add("x", "y")) assertContains(task.failure(), "${1 + extra} results for 1")
+                for (task in pool.add("x", "y")) assertContains(task.failure(), "tasks=1 results=${1 + extra}")
             }
         }
     }

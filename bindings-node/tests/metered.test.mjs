@@ -58,6 +58,19 @@ async function obstacle(pool, cause) {
 
 const endOf = async (task) => [await task.result(), (await task.info()).failures];
 
+test("results follow a sorted array, and may be those of allSettled", LIMIT, async (context) => {
+  const { work, add } = await opened(context);
+  const shout = async ({ payload }) => payload.toUpperCase();
+  const shortestFirst = (jobs) => jobs.sort((a, b) => `${a.payload}`.length - `${b.payload}`.length);
+  await work(
+    many((jobs) => Promise.allSettled(shortestFirst(jobs).map(shout))),
+    fullCalls(3),
+  );
+  const [long, short, number] = await add(["ccc", "a", 22]);
+  assert.deepEqual([await long.result(), await short.result()], ["CCC", "A"]);
+  await assert.rejects(number.result(), /toUpperCase/);
+});
+
 test("each task of a call has its own result or failure, of the pool's type", LIMIT, async (context) => {
   const { work, add } = await opened(context, typedJson(BigInt));
   const own = [() => new Error("returned"), () => Promise.reject(new Error("rejected")), () => Number.NaN];
@@ -75,8 +88,8 @@ test("each task of a call has its own result or failure, of the pool's type", LI
 
 test("a wrong number of results fails all tasks of the call", LIMIT, async (context) => {
   for (const [results, says] of [
-    [[], /0 results for 1/],
-    [[1, 2, 3], /3 results for 1/],
+    [[], /tasks=1 results=0/],
+    [[1, 2, 3], /tasks=1 results=3/],
     ["ab", /returns an array/],
   ]) {
     const { work, add } = await opened(context);

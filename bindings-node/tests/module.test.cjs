@@ -17,6 +17,7 @@ test("require gives the same classes and the same event loop as import", async (
     "exactJson",
     "joinRing",
     "json",
+    "many",
     "merge",
     "open",
     "setLogger",

@@ -10,7 +10,8 @@ import { read } from "./queue.js";
 import { encodedResult, refuseResult } from "./result.js";
 import { onSuspension } from "./suspension.js";
 
-/** Runs many tasks. It returns an array with a result or an `Error` for each job, in their order, or nothing if all are done without one. */
+/** Runs many tasks. It returns an array with a result or an `Error` for each job, in their order, or nothing if all are done without one.
+ * The array may also be that of `Promise.allSettled`. */
 export type ManyHandler<T> = (jobs: Job<T>[], context: HandlerContext) => unknown;
 
 type Settled = PromiseSettledResult<unknown>;
@@ -39,9 +40,18 @@ export function many<T>(handler: ManyHandler<T>): TaskHandler<T> {
     const suspended = new Promise<never>((_, reject) => {
       for (const job of jobs) onSuspension(job[NATIVE], reject);
     });
-    const settled = await Promise.race([suspended, resultsOf(jobs, () => handler([...jobs], context))]);
-    // The core refuses another number of ends than that of the jobs.
-    const ends = await Promise.all(settled.map((result, at) => endOf(call, jobs[at], result)));
+    // The function may sort its array. Its results are then in the new order.
+    const given = [...jobs];
+    const settled = await Promise.race([suspended, resultsOf(jobs, () => handler(given, context))]);
+    const places = new Map(jobs.map((job, place) => [job, place]));
+    const ends = await Promise.all(
+      settled.map((result, at) => {
+        const job = given[at];
+        const place = job && places.get(job);
+        // The core refuses a result without a task.
+        return job === undefined || place === undefined ? jobs.length : endOf(call, job, place, result);
+      }),
+    );
     read(call[NATIVE], "job.end_gathered", [ends]);
   };
 }
@@ -53,22 +63,37 @@ async function resultsOf(jobs: Job<unknown>[], run: () => unknown): Promise<Sett
     throw new TypeError(
       `a handler for many returns an array with a result for each job, not ${show(results)}`,
     );
+  if (results.every(isSettled)) return results;
   // They are promises after `jobs.map(async …)`.
   return Promise.allSettled(results);
 }
 
-async function endOf(call: Job<unknown>, job: Job<unknown> | undefined, settled: Settled): Promise<unknown> {
-  if (job === undefined) return 0;
+/** Whether it is an item of what `Promise.allSettled` returns. */
+function isSettled(result: unknown): result is Settled {
+  if (typeof result !== "object" || result === null || !("status" in result)) return false;
+  if (Object.keys(result).length !== 2) return false;
+  return (
+    (result.status === "fulfilled" && "value" in result) ||
+    (result.status === "rejected" && "reason" in result)
+  );
+}
+
+async function endOf(
+  call: Job<unknown>,
+  job: Job<unknown>,
+  place: number,
+  settled: Settled,
+): Promise<unknown> {
   if (settled.status === "rejected" || settled.value instanceof Error) {
     const error = settled.status === "rejected" ? settled.reason : settled.value;
     await judges.get(call[NATIVE])?.(job, error);
-    return [0, null, described(error)];
+    return [place, null, described(error)];
   }
-  if (settled.value === undefined) return 0;
+  if (settled.value === undefined) return place;
   try {
-    return [0, encodedResult(job, settled.value)];
+    return [place, encodedResult(job, settled.value)];
   } catch (error) {
     refuseResult(job, error);
-    return 0;
+    return place;
   }
 }

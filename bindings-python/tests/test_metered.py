@@ -83,8 +83,35 @@ def test_each_task_of_a_call_has_its_own_result_or_failure(run, url, style):
     run(story())
 
 
+def test_results_follow_a_list_that_the_handler_has_sorted_and_an_emptied_one_is_refused(run, url):
+    def shout(jobs):
+        jobs.sort(key=lambda job: len(job.payload))
+        return [job.payload.upper() for job in jobs]
+
+    async def story():
+        async with one_call(url, shout, ["ccc", "a", "bb"]) as added:
+            assert [await task.result() for task in added] == ["CCC", "A", "BB"]
+        async with one_call(url, lambda jobs: [jobs.pop().payload for _ in list(jobs)], [1, 2]) as added:
+            assert "leave all tasks in its list" in await failure_of(added[0])
+
+    run(story())
+
+
+def test_the_test_clock_ends_the_time_to_gather(run):
+    async def story():
+        async with ponos.open("memory://gather?clock=test") as client:
+            pool = await client.pool("p", codec=ponos.json)
+            handlers = {"a": ponos.many(lambda jobs: [len(jobs)] * len(jobs))}
+            async with pool.work(handlers, defaults={"a": {"together": 10, "gather": HOUR}}):
+                task = await pool.enqueue("a", None)
+                await client.advance(2 * HOUR)
+                assert await task.result(timeout=60) == 1
+
+    run(story())
+
+
 @pytest.mark.parametrize(
-    ("results", "says"), [([], "0 results for 1"), ([1, 2, 3], "3 results for 1"), ("ab", "not a str")]
+    ("results", "says"), [([], "tasks=1 results=0"), ([1, 2, 3], "tasks=1 results=3"), ("ab", "not a str")]
 )
 def test_a_wrong_number_of_results_fails_all_tasks_of_the_call(run, url, results, says):
     async def story():

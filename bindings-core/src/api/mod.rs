@@ -215,4 +215,4 @@ pub use tools::{DashboardOptions, command};
 pub use txn::Txn;
 pub use worker::{Job, Worker};
 pub use worker_durable::{ChildOptions, ResumeOptions, SignalOptions};
-pub use worker_metered::{BudgetInfo, BudgetOptions, PublishedOptions};
+pub use worker_metered::{BudgetInfo, BudgetOptions, OutputOptions, PublishedOptions};

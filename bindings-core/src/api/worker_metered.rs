@@ -11,6 +11,13 @@ use super::{Job, Pool, Task};
 use crate::args::{CallEnd, Delay, Value};
 use crate::hosted::HostedJob;
 
+/// Options of waiting for output.
+#[derive(Default)]
+pub struct OutputOptions {
+    /// How long the call waits at most. The task goes on after that. Default: no limit.
+    pub timeout: Option<Duration>,
+}
+
 /// Options of reading a published value.
 #[derive(Default)]
 pub struct PublishedOptions {
@@ -81,8 +88,8 @@ impl Job {
 
     /// Replaces the estimate of a `spend` with its true cost. What that frees goes to the tasks that wait.
     ///
-    /// *Errors*: `Invalid` for a text that is no receipt. *Consistency*: only the first call for a receipt counts, and only in the run that has
-    /// got it. If the engine cannot be reached, the estimate stays, with a warning. *Cost*: one round trip, which concurrent calls share.
+    /// *Errors*: `Invalid` for a text that is no receipt. *Consistency*: only the first call for a receipt counts. A later step of its task
+    /// may make it, unless the worker has died in between. If the engine cannot be reached, the estimate stays, with a warning. *Cost*: one round trip, which concurrent calls share.
     pub async fn settle(self, receipt: String, cost: usize) -> Result<()> {
         self.0.job()?.settle(&receipt, cost as u64).await
     }
@@ -112,10 +119,11 @@ impl Job {
         Ok(tasks.map(|task| Self(Arc::new(HostedJob::Task(Box::new(task))))).collect())
     }
 
-    /// Says how each of those tasks has ended. The handler then returns, or fails with the error of this call.
+    /// Says how each of those tasks has ended, with its place among them. The handler then returns, or fails with the error of this call.
     #[doc(hidden)]
     pub fn end_gathered(&self, ends: Vec<CallEnd>) -> Result<()> {
-        let ends = ends.into_iter().map(|CallEnd(_, end)| end.map(Done::Result)).collect();
+        let ends =
+            ends.into_iter().map(|CallEnd(place, end)| (place as usize, end.map(Done::Result))).collect();
         let end = self.0.job()?.end_gathered(ends).map_err(Error::invalid)?;
         self.0.means(end);
         Ok(())
@@ -136,11 +144,15 @@ impl Task {
     /// Waits for output behind the cursor of an earlier item, or from the start if that is empty text. It returns no item once the task is
     /// done and all is read.
     ///
-    /// *Errors*: `Invalid` for a text that is no cursor; after the last output, `Conflict` if the task was given up or cancelled.
+    /// *Errors*: `Invalid` for a text that is no cursor; `Timeout` if the time to wait is over; after the last output, `Conflict` if the
+    /// task was given up or cancelled.
     /// *Consistency*: a reader that obeys each discard ends with the output of the tries that count, from any cursor. *Cost*: two round trips.
     #[cfg_attr(apigen, basis_of = "watch_output")]
-    pub async fn next_output(self, after: String) -> Result<Vec<OutputItem>> {
-        self.0.next_output(&after).await
+    pub async fn next_output(self, after: String, options: OutputOptions) -> Result<Vec<OutputItem>> {
+        match options.timeout {
+            Some(timeout) => self.0.next_output_within(&after, timeout).await,
+            None => self.0.next_output(&after).await,
+        }
     }
 
     /// Returns the value that its handler has published last under this name; nothing if there is none when the `timeout` is over, or the

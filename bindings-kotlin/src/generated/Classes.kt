@@ -4896,18 +4896,25 @@ public class Task<T : Any> internal constructor(
      * Waits for output behind the cursor of an earlier item, or from the start if that is empty text. It
      * returns no item once the task is done and all is read.
      *
-     * Errors: [PonosException.Invalid] for a text that is no cursor; after the last output,
-     * [PonosException.Conflict] if the task was given up or cancelled.
+     * Errors: [PonosException.Invalid] for a text that is no cursor; [PonosException.Timeout] if the time
+     * to wait is over; after the last output, [PonosException.Conflict] if the task was given up or
+     * cancelled.
      *
      * Consistency: a reader that obeys each discard ends with the output of the tries that count, from any
      * cursor.
      *
      * Cost: two round trips.
+     *
+     * @param timeout How long the call waits at most. The task goes on after that. Default: no limit.
      */
     public suspend fun nextOutput(
         after: String,
+        timeout: Duration? = null,
     ): List<OutputItem> {
-        val answer = handle.call("task.next_output", after)
+        val options = listOf<Any?>(
+            timeout,
+        )
+        val answer = handle.call("task.next_output", after, options)
         return answer.asListOf { it.asOutputItem() }
     }
 
@@ -8587,8 +8594,8 @@ public class PonosJob<T : Any> internal constructor(
      *
      * Errors: [PonosException.Invalid] for a text that is no receipt.
      *
-     * Consistency: only the first call for a receipt counts, and only in the run that has got it. If the
-     * engine cannot be reached, the estimate stays, with a warning.
+     * Consistency: only the first call for a receipt counts. A later step of its task may make it, unless
+     * the worker has died in between. If the engine cannot be reached, the estimate stays, with a warning.
      *
      * Cost: one round trip, which concurrent calls share.
      */
@@ -8628,8 +8635,8 @@ public class PonosJob<T : Any> internal constructor(
     }
 
     /**
-     * Says how each of those tasks has ended. The handler then returns, or fails with the error of this
-     * call.
+     * Says how each of those tasks has ended, with its place among them. The handler then returns, or
+     * fails with the error of this call.
      */
     internal fun endGathered(
         ends: List<CallEnd>,

@@ -36,7 +36,7 @@ private fun <P : Any, R : Any> Handlers<*, *>.addMany(
     val ends = results.mapIndexed { index, result ->
         val value = result.getOrNull()?.takeUnless { it == Unit }
         val encoded = jobs.getOrNull(index)?.let { job -> value?.let { encode(job.handle, resultCodec, it) } }
-        CallEnd(0, encoded, result.exceptionOrNull()?.let(::describe))
+        CallEnd(index.toLong(), encoded, result.exceptionOrNull()?.let(::describe))
     }
     call.endGathered(ends)
     null

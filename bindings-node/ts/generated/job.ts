@@ -533,8 +533,8 @@ export class Job<T> extends Held<T> {
    * Replaces the estimate of a `spend` with its true cost. What that frees goes to the tasks that wait.
    *
    * *Errors*: `invalid` for a text that is no receipt.
-   * *Consistency*: only the first call for a receipt counts, and only in the run that has got it. If the
-   * engine cannot be reached, the estimate stays, with a warning.
+   * *Consistency*: only the first call for a receipt counts. A later step of its task may make it, unless the
+   * worker has died in between. If the engine cannot be reached, the estimate stays, with a warning.
    * *Cost*: one round trip, which concurrent calls share.
    */
   settle(receipt: string, cost: number, options?: CallOptions): Promise<void> {

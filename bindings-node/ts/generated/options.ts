@@ -549,6 +549,12 @@ export interface OpenOptions extends CallOptions {
   sentinelPassword?: string | undefined;
 }
 
+/** Options of waiting for output. */
+export interface OutputOptions extends CallOptions {
+  /** How many milliseconds the call waits at most. The task goes on after that. Default: no limit. */
+  timeoutMs?: number | undefined;
+}
+
 /** Which of the peers that keep a key are wanted. */
 export interface OwnersOptions extends CallOptions {
   /** Only those that have sent a heartbeat in the last two seconds. Default: false. */

@@ -237,13 +237,13 @@ export class Task<T> extends Held<T> {
    * Waits for output behind the cursor of an earlier item, or from the start if that is empty text. It returns
    * no item once the task is done and all is read.
    *
-   * *Errors*: `invalid` for a text that is no cursor; after the last output, `conflict` if the task was given
-   * up or cancelled.
+   * *Errors*: `invalid` for a text that is no cursor; `timeout` if the time to wait is over; after the last
+   * output, `conflict` if the task was given up or cancelled.
    * *Consistency*: a reader that obeys each discard ends with the output of the tries that count, from any
    * cursor.
    * *Cost*: two round trips.
    */
-  async nextOutput(after: string, options?: CallOptions): Promise<records.OutputItem[]> {
+  async nextOutput(after: string, options?: Options.OutputOptions): Promise<records.OutputItem[]> {
     return (await call<records.OutputItemFields[]>(this[NATIVE], "task.next_output", [after], options)).map(
       records.outputItem,
     );

@@ -36,6 +36,7 @@ from .run import Run, blame
 from .task_branches import TaskWait
 from .thread_branches import ThreadWait
 from .thread_job import adopter
+from .together import handler_with
 from .values.annotations import signature_of
 from .values.declared import Declared
 from .values.hints import usable_hint
@@ -64,6 +65,7 @@ __all__ = [
     "enter",
     "finish_enqueues",
     "hand_over",
+    "handler_with",
     "has_failed",
     "has_failure_log",
     "is_suspended",

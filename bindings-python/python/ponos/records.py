@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "7bbe0e24c3254b19"
+SCHEMA = "264c1201fd793b9d"
 
 
 class Announcement(Data, Generic[V]):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Awaitable, Callable, Iterable, Mapping
+from itertools import chain, repeat
 from typing import Any
 
 from .failure import described
@@ -42,16 +43,24 @@ def handler_with(
     if getattr(handler, MARK, False):
         return handler
 
-    async def end_later(call: Any, jobs: list[Any], results: Awaitable[object]) -> None:
-        _end(call, jobs, await results, convert)
-
     def called(call: Any) -> Awaitable[None] | None:
         jobs = call._gathered()
-        # A copy, which the function may sort or empty. All tasks may have been cancelled just now.
-        results = handler([view(job) for job in jobs]) if jobs else None
+        views = [view(job) for job in jobs]
+        # The function may sort its list. Its results are then in the new order.
+        given = list(views)
+
+        def end(results: object) -> None:
+            places = {id(each): place for place, each in enumerate(views)}
+            _end(call, jobs, [places.get(id(each)) for each in given], results, convert)
+
+        async def end_later(results: Awaitable[object]) -> None:
+            end(await results)
+
+        # All tasks may have been cancelled just now.
+        results = handler(given) if jobs else None
         if inspect.isawaitable(results):
-            return end_later(call, jobs, results)
-        _end(call, jobs, results, convert)
+            return end_later(results)
+        end(results)
         return None
 
     async def awaited(call: Any) -> None:
@@ -65,20 +74,22 @@ def handler_with(
     return made
 
 
-def _end(call: Any, jobs: list[Any], results: object, convert: Convert) -> None:
+def _end(call: Any, jobs: list[Any], order: list[int | None], results: object, convert: Convert) -> None:
     if results is None:
+        order = list(range(len(jobs)))
         results = [None] * len(jobs)
     if isinstance(results, (str, bytes, Mapping, set)) or not isinstance(results, Iterable):
         raise TypeError(
             f"a handler for many returns a list with a result for each job, not a {type(results).__name__}"
         )
-    ordered = list(results)
-    ends = [_end_of(job, convert(job, result)) for job, result in zip(jobs, ordered, strict=False)]
-    # The core refuses another number of results.
-    call._ask("job.end_gathered", ends + [0] * (len(ordered) - len(ends)))
 
+    def end_of(place: int | None, result: object) -> object:
+        if place is None:
+            return len(jobs)  # the core refuses a result without a task
+        job = jobs[place]
+        result = convert(job, result)
+        if isinstance(result, BaseException):
+            return [place, None, described(result)]
+        return [place, encoded_result(job._codec, job, result)]
 
-def _end_of(job: Any, result: object) -> list[object]:
-    if isinstance(result, BaseException):
-        return [0, None, described(result)]
-    return [0, encoded_result(job._codec, job, result)]
+    call._ask("job.end_gathered", list(map(end_of, chain(order, repeat(None)), results)))

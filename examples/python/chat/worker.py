@@ -39,8 +39,7 @@ def answer(job: Job[str]) -> str:
     raise ConnectionError("the provider has hung up in the middle of an answer")
 
 
-# A call that is not full waits a second for more documents, because fewer calls matter more than speed here.
-@app.task(together=TEXTS_PER_CALL, gather=1, retries=3)
+@app.task(together=TEXTS_PER_CALL, retries=3)
 def embed(jobs: list[Job[str]]) -> list[list[int]]:
     texts = [job.payload for job in jobs]
     payer = jobs[0]  # any job can spend or hold for the whole call

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use ponos::pool::{BatchOptions, Budget, Handlers, Job, PoolOptions, TaskOptions, TaskState};
+use ponos::pool::{
+    BatchOptions, Budget, Handlers, Job, Limit, PoolOptions, Rate, TaskOptions, TaskState, Whose,
+};
 use ponos::{Bytes, Error, Pool, Result, WaitCause};
 use ponos_model::hash::mix;
 use ponos_sim::fault::{Fault, Which};
@@ -221,7 +223,7 @@ fn a_tenant_that_has_used_its_budget_holds_no_worker_and_keeps_its_other_kinds()
 }
 
 #[test]
-fn a_second_spend_waits_in_its_worker_and_repeats_nothing() {
+fn a_second_spend_waits_in_its_worker_past_its_time_limit_and_repeats_nothing() {
     async fn thrice(job: Job, provider: Provider) -> Result<()> {
         provider.0.lock().unwrap().starts += 1;
         for _ in 0..3 {
@@ -239,7 +241,8 @@ fn a_second_spend_waits_in_its_worker_and_repeats_nothing() {
         });
         let mut fleet = Fleet { concurrency: 1, ..Fleet::new(&net, 1, handlers) };
         fleet.start(1).await;
-        let task = pool.enqueue("thrice", "").await.unwrap();
+        let task =
+            pool.enqueue_with("thrice", "", TaskOptions::default().time_limit(ms(10_000))).await.unwrap();
         sleep(ms(5_000)).await;
         assert_eq!(task.why().await.unwrap().subject.as_deref(), Some("budget:tokens"));
         pool.enqueue("free", "").await.unwrap().result_within(ms(100)).await.unwrap();
@@ -281,5 +284,61 @@ fn no_replay_and_no_repeat_spends_or_gives_back_twice() {
             task.result().await.unwrap();
         }
         assert_eq!(pool.budgets().await.unwrap()[0].used, 100 * 111);
+    });
+}
+
+#[test]
+fn a_later_step_settles_once_after_a_suspension() {
+    async fn submit(job: Job) -> Result<()> {
+        let receipt = job.once("submit", async { job.spend("tokens", 100).await.map(Bytes::from) }).await?;
+        for pause in ["first", "second"] {
+            job.sleep(pause, MINUTE).await?;
+            job.settle(&String::from_utf8_lossy(&receipt), 400).await?;
+        }
+        Ok(())
+    }
+    stage(0, 2, &[], async |net| {
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
+        pool.limit_budget("tokens", Budget::new(1_000, 60 * MINUTE)).await.unwrap();
+        let mut fleet = Fleet::new(&net, 1, Handlers::new().on("submit", submit));
+        fleet.start(1).await;
+        pool.enqueue("submit", "").await.unwrap().result().await.unwrap();
+        assert_eq!(pool.budgets().await.unwrap()[0].used, 400);
+    });
+}
+
+#[test]
+fn the_turn_of_a_cancelled_task_lapses() {
+    stage(0, 2, &[], async |net| {
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
+        pool.limit_budget("tokens", Budget::new(100, 24 * 60 * MINUTE)).await.unwrap();
+        let mut fleet = Fleet::new(&net, 1, paying(&Provider::default(), &["a", "b"]));
+        fleet.start(1).await;
+        pool.enqueue("a", "50").await.unwrap().result().await.unwrap();
+        let large = pool.enqueue("a", "90").await.unwrap();
+        sleep(ms(1_000)).await;
+        let small = [pool.enqueue("a", "5").await.unwrap(), pool.enqueue("b", "5").await.unwrap()];
+        assert!(small[1].result_within(10 * MINUTE).await.is_err());
+        assert!(large.why().await.unwrap().reason.contains("allows more in 2"), "{:?}", large.why().await);
+        large.cancel().await.unwrap();
+        for task in small {
+            task.result_within(3 * MINUTE).await.unwrap();
+        }
+    });
+}
+
+#[test]
+fn a_refused_spend_does_not_count_for_a_rate() {
+    stage(0, 2, &[], async |net| {
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
+        pool.limit_budget("tokens", Budget::new(10, ms(1_000))).await.unwrap();
+        let rate = Some(Rate { count: 6, per: 60_000, burst: 6 });
+        pool.limit(&Whose::Kind("a".into()), Limit { rate, ..Limit::default() }).await.unwrap();
+        add_paying(&pool, "", "a", "10", 5).await;
+        let provider = Provider::default();
+        let mut fleet = Fleet::new(&net, 1, paying(&provider, &["a"]));
+        fleet.start(1).await;
+        sleep(ms(7_000)).await;
+        assert_eq!(provider.calls_by_tenant()[""], 5);
     });
 }

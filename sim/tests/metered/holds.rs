@@ -74,3 +74,16 @@ fn an_operator_ends_a_hold() {
         task.result_within(ms(100)).await.unwrap();
     });
 }
+
+#[test]
+fn a_hold_of_no_time_is_no_busy_loop() {
+    stage(0, 2, &[], async |net| {
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
+        let mut fleet =
+            Fleet::new(&net, 1, Handlers::new().on("call", async |job: Job| job.hold_kind(ms(0)).await));
+        fleet.start(1).await;
+        let task = pool.enqueue("call", "").await.unwrap();
+        sleep(ms(10_000)).await;
+        assert!((10..=41).contains(&task.info().await.unwrap().starts));
+    });
+}

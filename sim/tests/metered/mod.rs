@@ -1,8 +1,9 @@
 //! Tasks that call slow and metered services: output, budgets, holds, and many tasks in one call.
 #![allow(
     clippy::disallowed_methods,
+    clippy::print_stdout,
     clippy::unwrap_used,
-    reason = "the clock is simulated, and tests may panic"
+    reason = "the clock is simulated, and tests may panic and print their figures"
 )]
 
 mod budgets;

@@ -194,7 +194,7 @@ fn neither_a_checkpoint_nor_the_end_is_stored_behind_a_lost_page() {
 #[test]
 fn a_replay_is_silent_and_parallel_steps_discard_only_their_own_chunks() {
     async fn fan_out(job: Job, tries: Arc<AtomicU64>) -> Result<()> {
-        job.output(&format!("run {} ", job.fence()))?;
+        job.output("run ")?;
         let stream = async |word: &'static str, fails: bool| {
             for _ in 0..3 {
                 job.output(word)?;
@@ -250,5 +250,67 @@ fn the_bounds_are_errors_and_published_values_outlast_a_new_beginning() {
         task.result().await.unwrap();
         assert_eq!(task.output().await.unwrap().len(), 4);
         assert_eq!(task.published_names().await.unwrap(), ["other", "round"]);
+    });
+}
+
+/// Each attempt streams outside of steps what its payload has for it, around two steps, and all but the last one fail.
+#[test]
+fn a_retry_that_says_something_else_outside_of_steps_replaces_the_earlier_text() {
+    async fn say(job: Job) -> Result<String> {
+        let payload = String::from_utf8_lossy(job.payload()).into_owned();
+        let mut attempts = payload.split(';').skip(job.attempt() as usize - 1);
+        let mut text = String::new();
+        for (number, passage) in attempts.next().unwrap().split('|').enumerate() {
+            for word in passage.split_inclusive(' ') {
+                job.output(word)?;
+                sleep(ms(120)).await;
+            }
+            let step = async { job.output("<step>").map(|()| Bytes::new()) };
+            job.once(&number.to_string(), step).await?;
+            text += &format!("{passage}<step>");
+        }
+        attempts.next().map_or(Ok(text), |_| Err(Error::unavailable("it fails")))
+    }
+    let passages = ["", "a ", "a b ", "a c d ", "b "];
+    let attempts: Vec<_> =
+        passages.iter().flat_map(|one| passages.map(|other| format!("{one}|{other}"))).collect();
+    stage(0, 2, &[], async |net| {
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
+        let mut fleet = Fleet::new(&net, 1, Handlers::new().on("say", say));
+        fleet.start(1).await;
+        let check = async |number: usize| {
+            let attempt = |place: usize| attempts[place % attempts.len()].as_str();
+            let payload = [attempt(number), attempt(number / 25), attempt(number * 7 + number / 25)];
+            let payload = payload[..2 + number % 2].join(";");
+            let task = pool.enqueue("say", payload.clone()).await.unwrap();
+            let mut reader = Reader::default();
+            reader.follow(&task).await;
+            assert_eq!(reader.chunks.concat(), task.result().await.unwrap(), "{payload}");
+        };
+        join_all((0..attempts.len().pow(2)).map(check)).await;
+    });
+}
+
+#[test]
+fn a_loop_that_goes_on_at_a_remembered_value_keeps_its_earlier_rounds() {
+    async fn count(job: Job) -> Result<()> {
+        job.output(&format!("[attempt {}]", job.attempt()))?;
+        let first = job.recall("next").map_or(0, |next| next[0]);
+        for round in first..4 {
+            job.output(&round.to_string())?;
+            if (round, job.attempt()) == (2, 1) {
+                return Err(Error::unavailable("it fails"));
+            }
+            job.remember("next", vec![round + 1]).await?;
+        }
+        Ok(())
+    }
+    stage(0, 2, &[], async |net| {
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
+        let mut fleet = Fleet::new(&net, 1, Handlers::new().on("count", count));
+        fleet.start(1).await;
+        let mut reader = Reader::default();
+        reader.follow(&pool.enqueue("count", "").await.unwrap()).await;
+        assert_eq!(reader.chunks.concat(), "[attempt 1]01[attempt 2]23");
     });
 }

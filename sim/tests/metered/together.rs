@@ -19,7 +19,7 @@ impl Calls {
     /// It gives back each payload. The row "bad" fails its whole call, "wrong" only itself, and "slow" takes an hour.
     fn handlers(&self, options: KindOptions) -> Handlers {
         let calls = self.clone();
-        let embed = move |jobs: Vec<Job>| {
+        let embed = move |jobs: Arc<[Job]>| {
             let rows: Vec<_> =
                 jobs.iter().map(|job| String::from_utf8_lossy(job.payload()).into_owned()).collect();
             calls.0.lock().unwrap().push(rows.clone());
@@ -35,7 +35,10 @@ impl Calls {
                     .collect())
             }
         };
-        let other = async |_: Job| Ok::<_, Error>(sleep(ms(300)).await);
+        let other = async |_: Job| {
+            sleep(ms(300)).await;
+            Ok::<_, Error>(())
+        };
         Handlers::new().on_many("embed", embed).defaults("embed", options.together(100)).on("other", other)
     }
 
@@ -178,7 +181,7 @@ fn a_cancel_ends_only_its_task_and_limits_count_tasks() {
 
 #[test]
 fn a_refused_spend_sends_the_whole_call_back_and_durable_calls_are_refused() {
-    async fn embed(jobs: Vec<Job>) -> Result<Vec<Result<Bytes>>> {
+    async fn embed(jobs: Arc<[Job]>) -> Result<Vec<Result<Bytes>>> {
         let step = jobs[0].once("step", async { Ok::<_, Error>(Bytes::new()) }).await;
         assert_eq!(step.unwrap_err().kind(), ErrorKind::Invalid);
         jobs[0].spend("rows", jobs.len() as u64).await?;
@@ -193,7 +196,7 @@ fn a_refused_spend_sends_the_whole_call_back_and_durable_calls_are_refused() {
         let sizes = Arc::new(Mutex::new(Vec::new()));
         let handler = {
             let sizes = sizes.clone();
-            move |jobs: Vec<Job>| {
+            move |jobs: Arc<[Job]>| {
                 let sizes = sizes.clone();
                 async move { embed(jobs).await.inspect(|ends| sizes.lock().unwrap().push(ends.len())) }
             }
@@ -207,5 +210,32 @@ fn a_refused_spend_sends_the_whole_call_back_and_durable_calls_are_refused() {
         assert!((ms(180_000)..ms(270_000)).contains(&began.elapsed()), "{:?}", began.elapsed());
         let sizes = sizes.lock().unwrap();
         assert!(sizes.len() <= 15, "{sizes:?}");
+    });
+}
+
+#[test]
+fn under_a_rate_for_each_tenant_a_call_has_the_tasks_of_one() {
+    async fn embed(jobs: Arc<[Job]>) -> Result<Vec<Result<Bytes>>> {
+        jobs[0].spend("rows", jobs.len() as u64).await?;
+        Ok(jobs.iter().map(|_| Ok(Bytes::from(jobs[0].tenant().to_owned()))).collect())
+    }
+    stage(0, 2, &[], async |net| {
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
+        pool.limit_budget("rows", Budget::new(1_000, ms(3_600_000)).tenant_rate(10)).await.unwrap();
+        let handlers =
+            Handlers::new().on_many("embed", embed).defaults("embed", KindOptions::default().together(100));
+        let mut fleet = Fleet::new(&net, 1, handlers);
+        fleet.start(1).await;
+        add(&pool.for_tenant("a"), 10, "").await[9].result().await.unwrap();
+        let mut tasks = Vec::new();
+        for tenant in ["a", "b", "c"] {
+            tasks.push(add(&pool.for_tenant(tenant), 10, "").await);
+        }
+        for (tenant, tasks) in ["b", "c"].into_iter().zip(&tasks[1..]) {
+            for task in tasks {
+                assert_eq!(task.result_within(ms(2_000)).await.unwrap(), tenant);
+            }
+        }
+        assert_eq!(tasks[0][0].why().await.unwrap().subject.as_deref(), Some("budget:rows"));
     });
 }

@@ -6,7 +6,6 @@ from collections.abc import Callable
 from typing import Any
 
 from .. import hosting
-from ..together import handler_with
 from .arguments import Arguments
 from .typed_job import TypedJob
 
@@ -36,4 +35,4 @@ def handler_for_many(
             hosting.refuse_result(job, error)
             return None
 
-    return handler_with(function, typed, convert)
+    return hosting.handler_with(function, typed, convert)

@@ -3447,16 +3447,19 @@ class Task(Held[V]):
         """
         return [OutputItem(*each) for each in do(self._ask, "task.output")]
 
-    def next_output(self, after: str) -> list[OutputItem]:
+    def next_output(self, after: str, *, timeout: float | timedelta | None = None) -> list[OutputItem]:
         """Waits for output behind the cursor of an earlier item, or from the start if that is empty text. It returns no
         item once the task is done and all is read.
 
-        Errors: `InvalidError` for a text that is no cursor; after the last output, `ConflictError` if the task was
-        given up or cancelled.
+        Args:
+            timeout: How long the call waits at most. The task goes on after that. In seconds. Default: no limit.
+
+        Errors: `InvalidError` for a text that is no cursor; `TimeoutError` if the time to wait is over; after the
+        last output, `ConflictError` if the task was given up or cancelled.
         Consistency: a reader that obeys each discard ends with the output of the tries that count, from any cursor.
         Cost: two round trips.
         """
-        return [OutputItem(*each) for each in do(self._ask, "task.next_output", after)]
+        return [OutputItem(*each) for each in do(self._ask, "task.next_output", after, [timeout])]
 
     @overload
     def published(self, name: str, *, timeout: float | timedelta | None = None, type: type[T]) -> T | None:
@@ -6427,8 +6430,8 @@ class Job(Held[V]):
         """Replaces the estimate of a `spend` with its true cost. What that frees goes to the tasks that wait.
 
         Errors: `InvalidError` for a text that is no receipt.
-        Consistency: only the first call for a receipt counts, and only in the run that has got it. If the engine
-        cannot be reached, the estimate stays, with a warning.
+        Consistency: only the first call for a receipt counts. A later step of its task may make it, unless the worker
+        has died in between. If the engine cannot be reached, the estimate stays, with a warning.
         Cost: one round trip, which concurrent calls share.
         """
         do(self._ask, "job.settle", receipt, cost)

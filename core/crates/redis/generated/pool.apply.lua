@@ -908,7 +908,7 @@ end
 end
 
 --@pool/modules.lua:3
-local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 42=\11 43=\26 44=\28 45=\28 46=\28 47=\27 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_tasks=\1 add_update=\11 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 count_start=\3 covering=\7 crash=\2 decode_holds=\27 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_holds=\27 end_run=\2 enter_with_all_retries=\2 first_unheld_front=\7 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_archive=\21 has_stopped=\17 held_until=\27 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_empty_queue=\25 note_overdraft=\25 pace_start=\27 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 rank_of_waking=\3 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 return_turn=\4 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 undo_start=\3 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
+local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 42=\11 43=\26 44=\28 45=\28 46=\28 47=\27 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_tasks=\1 add_update=\11 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 count_start=\3 covering=\7 crash=\2 decode_holds=\27 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_holds=\27 end_run=\2 enter_with_all_retries=\2 first_unheld_front=\7 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_archive=\21 has_stopped=\17 held_until=\27 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_empty_queue=\25 note_overdraft=\25 pace_start=\27 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 rank_of_waking=\3 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 return_turn=\4 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 uncount_start=\3 undo_start=\3 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
 
 
 local touched, freed, routes = {}, {}, {}
@@ -1872,6 +1872,7 @@ function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
   elseif ending == 7 and task.cancelled == 0 then
     machine.begin_again(task, value)
   elseif ending == 9 then
+    machine.uncount_start(task)
     machine.requeue(task, 0, 100)
     machine.return_turn(task)
   elseif ending == 0 and not has_failed then
@@ -2158,6 +2159,10 @@ end
 
 function machine.undo_start(task)
   task.starts = max(0, task.starts - 1)
+  machine.uncount_start(task)
+end
+
+function machine.uncount_start(task)
   local rates = rates_of(task)
   for at = 1, rates and not resumes_workflow(task) and #rates or 0 do
     local each = rates[at]
@@ -4454,8 +4459,8 @@ end,
 function() local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local fields = exports[23] local set_timer = exports[25] local include = exports[26] local account = exports[28] local report = exports[61] local cap_next_start = exports[89] local set_limit = exports[90] local call = exports[91] local pack = exports[92] local read = exports[93] local byte = exports[95] local pcall = exports[97] local concat = exports[98] local min = exports[99] local max = exports[100] local LIMITS = exports[104] local now = exports[108] local stamp = exports[109] local machine = exports[111] local commands = exports[112] -- luacheck: ignore 211
 --@pool/control/holds.lua:3
 local function read_hold(bytes, at)
-  local kind, budget, decided, next, interval, expires, behind = read('>I2c0I2c0I8I8I8I8', bytes, at)
-  return { kind = kind, budget = budget, stamp = decided, next = next, interval = interval, expires = expires }, behind
+  local kind, budget, decided, next, interval, expires, due, behind = read('>I2c0I2c0I8I8I8I8I8', bytes, at)
+  return { kind = kind, budget = budget, stamp = decided, next = next, interval = interval, expires = expires, due = due }, behind
 end
 
 local function read_holds(row)
@@ -4474,7 +4479,8 @@ local function save_holds(each, holds)
     return remove(key, UNREAD)
   end
   for _, held in ipairs(holds) do
-    report(encoded, pack('>I2c0I2c0I8I8I8I8', #held.kind, held.kind, #held.budget, held.budget, held.stamp, held.next, held.interval, held.expires))
+    local kind, budget = held.kind, held.budget
+    report(encoded, pack('>I2c0I2c0I8I8I8I8I8', #kind, kind, #budget, budget, held.stamp, held.next, held.interval, held.expires, held.due))
   end
   call('HSET', LIMITS, key, concat(encoded))
   insert(key, UNREAD)
@@ -4549,9 +4555,9 @@ local function read_window(stored, latest)
   end
   count, at = read('>I4', stored, at)
   for _ = 1, count do
-    local part, kind, fence, shares_calls, cost, due, behind = read('>I4I2c0I8BI8I8', stored, at)
-    if due + 2000 > now then
-      report(tickets, { part = part, kind = kind, fence = fence, shares_calls = shares_calls, cost = cost, due = due })
+    local part, kind, fence, shares_calls, cost, asks_at, behind = read('>I4I2c0I8BI8I8', stored, at)
+    if asks_at + 2000 > now then
+      report(tickets, { part = part, kind = kind, fence = fence, shares_calls = shares_calls, cost = cost, asks_at = asks_at })
     end
     at = behind
   end
@@ -4582,8 +4588,8 @@ local function save_meter(meter)
   end
   report(encoded, pack('>I4', #meter.tickets))
   for _, ticket in ipairs(meter.tickets) do
-    report(encoded, pack('>I4I2c0I8BI8I8', ticket.part, #ticket.kind, ticket.kind, ticket.fence, ticket.shares_calls, ticket.cost, ticket.due))
-    expiry = max(expiry, ticket.due + 2000)
+    report(encoded, pack('>I4I2c0I8BI8I8', ticket.part, #ticket.kind, ticket.kind, ticket.fence, ticket.shares_calls, ticket.cost, ticket.asks_at))
+    expiry = max(expiry, ticket.asks_at + 2000)
   end
   if expiry > meter.deleted_at then set_timer(expiry, 'N' .. meter.key) end
   encoded[1] = pack('>I8I2c0I4', max(expiry, meter.deleted_at), 0, '', #meter.slots)
@@ -4632,16 +4638,21 @@ local function pace_of(meter)
   return floor(min(share_of_rate * (meter.period * 90 * 10) * max(1, lines), 250000))
 end
 
-local function due_hold(meter, ticket, due)
-  local limit = meter.tenant and 't' .. meter.tenant or 'k' .. ticket.kind
-  local kind = meter.tenant and ticket.kind or ''
-  local expires = due + max(2000, min(floor(meter.period / 10), 10000))
-  local interval = ticket.shares_calls == 0 and pace_of(meter) or 0
-  return pack('>I4I4c0I2c0I2c0I8I8I8I8', ticket.part, #limit, limit, #kind, kind, #meter.budget, meter.budget, stamp(), due * 1000, interval, expires)
+local function asks_at(meter, due)
+  local renewal = max(1000, min(floor(meter.period / 60), 60000))
+  return min(due, max(due_of(meter, 0, math.ceil(meter.rate / 10)), now + renewal))
 end
 
-local function spent(slot, due, is_of_tenant, holds)
-  return '\015' .. pack('>I8I8BI4', slot, due, is_of_tenant and 1 or 0, #holds) .. concat(holds)
+local function due_hold(meter, ticket, due)
+  local limit = meter.tenant and 't' .. meter.tenant or 'k' .. ticket.kind
+  local kind, budget, next = meter.tenant and ticket.kind or '', meter.budget, asks_at(meter, due)
+  local expires = next + max(2000, min(floor(meter.period / 10), 10000))
+  local interval = ticket.shares_calls == 0 and pace_of(meter) or 0
+  return pack('>I4I4c0I2c0I2c0I8I8I8I8I8', ticket.part, #limit, limit, #kind, kind, #budget, budget, stamp(), next * 1000, interval, expires, due)
+end
+
+local function spent(slot, holds)
+  return '\015' .. pack('>I8I8I8BI4', slot, 0, 0, 0, #holds) .. concat(holds)
 end
 
 commands[44] = function(command)
@@ -4650,26 +4661,27 @@ commands[44] = function(command)
   return '\000'
 end
 
-local function refuse_spend(meter, ticket)
+local function refuse_spend(meter, ticket, due)
+  ticket.asks_at = asks_at(meter, due)
   local place = place_of(meter, ticket)
   if place < 64 then meter.tickets[place + 1] = ticket end
-  local held = due_hold(meter, ticket, ticket.fence == 0 and ticket.due or due_of(meter, #meter.tickets, 0))
+  local held = due_hold(meter, ticket, ticket.fence == 0 and due or due_of(meter, #meter.tickets, 0))
   save_meter(meter)
-  return spent(0, ticket.due, meter.tenant, { held })
+  return '\015' .. pack('>I8I8I8BI4', 0, due, ticket.asks_at, meter.tenant and 1 or 0, 1) .. held
 end
 
 commands[45] = function(command)
   local token, budget, tenant, cost, part, kind, fence, shares_calls = read('>I4c0I2c0I2c0I8I4I2c0I8B', command, 2)
   local slot = record('>I8', get('O' .. token))
-  if slot then return spent(slot, 0, false, {}) end
+  if slot then return spent(slot, {}) end
   local rate, tenant_rate, period = record('>I8I8I8', get('$' .. budget))
   if not rate then return '\007' end
   if cost > min(rate, tenant_rate) then return '\008' .. blob('') end
   local meters = meters_of(budget, tenant, rate, tenant_rate, period)
   local ticket = { part = part, kind = kind, fence = fence, shares_calls = shares_calls, cost = cost }
   for _, meter in ipairs(meters) do
-    ticket.due = due_of(meter, place_of(meter, ticket), cost)
-    if ticket.due > now then return refuse_spend(meter, ticket) end
+    local due = due_of(meter, place_of(meter, ticket), cost)
+    if due > now then return refuse_spend(meter, ticket, due) end
   end
   for _, meter in ipairs(meters) do
     local place = place_of(meter, ticket)
@@ -4678,7 +4690,7 @@ commands[45] = function(command)
     save_meter(meter)
   end
   note_value(token, number(end_of_slot(period)))
-  return spent(end_of_slot(period), 0, false, {})
+  return spent(end_of_slot(period), {})
 end
 
 local function correct_slot(meter, ends, estimate, cost)
@@ -4694,20 +4706,20 @@ end
 commands[46] = function(command)
   local token, budget, tenant, ends, estimate, cost = read('>I4c0I2c0I2c0I8I8I8', command, 2)
   local holds, rate, tenant_rate, period = {}, record('>I8I8I8', get('$' .. budget))
-  if not rate or repeated(token) then return spent(0, 0, false, holds) end
+  if not rate or repeated(token) then return spent(0, holds) end
   for _, meter in ipairs(meters_of(budget, tenant, rate, tenant_rate, period)) do
     correct_slot(meter, ends, estimate, cost)
     for at, ticket in ipairs(meter.tickets) do
       local due = ticket.fence == 0 and due_of(meter, at - 1, ticket.cost)
-      if due and due < ticket.due then
-        ticket.due = due
+      if due and due < ticket.asks_at then
+        ticket.asks_at = asks_at(meter, due)
         report(holds, due_hold(meter, ticket, due))
       end
     end
     save_meter(meter)
   end
   note_value(token, '')
-  return spent(0, 0, false, holds)
+  return spent(0, holds)
 end
 --@pool/modules.lua:52
 end,

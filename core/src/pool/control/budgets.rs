@@ -164,7 +164,7 @@ impl Pool {
 }
 
 impl Shared {
-    async fn rates_of(&self, budget: &str) -> Result<Option<Bytes>> {
+    pub(crate) async fn rates_of(&self, budget: &str) -> Result<Option<Bytes>> {
         Ok(self.get(&[keys::budget(budget)]).await?.pop().flatten())
     }
 
@@ -179,7 +179,7 @@ impl Shared {
         let mut lifts = Vec::new();
         for (entry, row) in entries.iter().zip(self.rows(Table::Limits, &entries).await?) {
             for hold in holds_in(row).into_iter().filter(|hold| hold.budget == budget) {
-                let ended = TimedHold { next: 0, expires: self.engine.now(), ..hold };
+                let ended = TimedHold { next: 0, due: 0, expires: self.engine.now(), ..hold };
                 lifts.push(self.apply(Command::Hold((Bytes::copy_from_slice(&entry[1..]), ended))));
             }
         }

@@ -131,6 +131,7 @@ impl DurableHooks for Run {
         }
         if !is_decided && !matches!(outcome, Outcome::Done(_) | Outcome::Again(_) | Outcome::Unstarted) {
             runner.close_event_log(self, &outcome, has_returned).await;
+            Box::pin(runner.store_open_receipts(self)).await;
         }
         let conclusion =
             Conclusion { outcome, resets_failures: runner.resets_failures(self), is_stored: false };

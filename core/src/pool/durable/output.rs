@@ -115,6 +115,7 @@ impl Runner {
     async fn end_behind_output(&self, run: &Run, conclusion: Conclusion) -> Conclusion {
         {
             let journal = run.journal();
+            run.output().end_replay(&journal);
             run.output().discard_unfinished_steps(&journal);
         }
         let end = run.task.end(&run.options, conclusion.outcome.clone(), self.pool.shared.engine.now(), 0);

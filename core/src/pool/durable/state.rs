@@ -8,6 +8,7 @@ use std::sync::atomic::AtomicBool;
 use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
 use ponos_base::time::Instant;
+use ponos_pool_model::pool::control::budget::Receipt;
 use ponos_pool_model::pool::durable::journal::Journal;
 use ponos_pool_model::pool::durable::mailbox::Envelope;
 use ponos_pool_model::pool::durable::replay::CallId;
@@ -65,6 +66,8 @@ pub(crate) struct RunState {
     pub(super) is_flushing_output: Mutex<bool>,
     /// Whether a page of output was not stored. It is locked while one is on its way to the engine.
     pub(super) has_lost_page: tokio::sync::Mutex<bool>,
+    /// Is held while stored receipts are changed.
+    pub(super) settling: tokio::sync::Mutex<()>,
     pub(super) spends: Mutex<Spends>,
 }
 
@@ -82,13 +85,8 @@ pub(super) struct Spends {
     pub(super) outside_steps: Vec<SmolStr>,
     /// Whether no checkpoint has followed the last of those, so that a new run would repeat it.
     pub(super) has_unsaved_spend: bool,
-}
-
-/// A spend that can be settled.
-pub(super) struct Receipt {
-    pub(super) budget: SmolStr,
-    pub(super) slot: u64,
-    pub(super) estimate: u64,
+    /// How many spends wait in the handler.
+    pub(super) waits: usize,
 }
 
 /// What a run has of a task's earlier rounds: see `again.rs`.

@@ -4,14 +4,13 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
-use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::output::Published;
 use ponos_pool_model::pool::output::reader::{Cursor, Item, Pages};
 use ponos_pool_model::pool::records::{self, State};
 
+use super::task::within;
 use crate::pool::shared::task::Task;
 
 /// A chunk of a task's output, or the order to discard chunks.
@@ -109,6 +108,18 @@ impl Task {
         next.await.map_err(self.at("task.next_output"))
     }
 
+    /// As [`Task::next_output`], but waits at most for this time.
+    ///
+    /// *Errors*: `Timeout` if there is no new output by then; those of [`Task::next_output`].
+    #[boxed]
+    pub async fn next_output_within(&self, after: &str, timeout: Duration) -> Result<Vec<OutputItem>> {
+        let late = || {
+            Error::timeout(format!("the task has written nothing within {timeout:?}; it is not cancelled"))
+        };
+        let items = within(timeout, self.next_output(after)).await;
+        items.unwrap_or_else(|| Err(late()).map_err(self.at("task.next_output")))
+    }
+
     /// Returns the task and the items behind a cursor, and moves that on.
     async fn read_output(&self, cursor: &mut Cursor) -> Result<(records::Task, Vec<OutputItem>)> {
         let Cursor { order, generation, page: mut first, .. } = *cursor;
@@ -146,11 +157,8 @@ impl Task {
             if found.is_some() || timeout.is_zero() {
                 return Ok(found.flatten());
             }
-            tokio::select! {
-                biased;
-                value = self.shared.parents.lend_during(&self.id, self.shared.wait(&self.id, look)) => value,
-                () = time::sleep(timeout.min(Duration::from_millis(NEVER))) => Ok(None),
-            }
+            let waiting = self.shared.parents.lend_during(&self.id, self.shared.wait(&self.id, look));
+            within(timeout, waiting).await.unwrap_or(Ok(None))
         };
         value.await.map_err(self.at("task.published"))
     }

@@ -172,14 +172,19 @@ impl Task {
     /// *Errors*: `Timeout` if it has not ended by then: it goes on; those of [`Task::result`].
     #[boxed]
     pub async fn result_within(&self, timeout: Duration) -> Result<Bytes> {
-        tokio::select! {
-            biased;
-            result = self.result() => result,
-            () = time::sleep(timeout.min(Duration::from_millis(ponos_pool_model::pool::NEVER))) => {
-                let message = format!("the task has not ended within {timeout:?}; it is not cancelled");
-                Err(Error::timeout(message)).map_err(self.at("task.result"))
-            }
-        }
+        let late =
+            || Error::timeout(format!("the task has not ended within {timeout:?}; it is not cancelled"));
+        let result = within(timeout, self.result()).await;
+        result.unwrap_or_else(|| Err(late()).map_err(self.at("task.result")))
+    }
+}
+
+/// Returns nothing if a caller's time to wait is over first.
+pub(super) async fn within<T>(timeout: Duration, waiting: impl Future<Output = T>) -> Option<T> {
+    tokio::select! {
+        biased;
+        found = waiting => Some(found),
+        () = time::sleep(timeout.min(Duration::from_millis(ponos_pool_model::pool::NEVER))) => None,
     }
 }
 

@@ -85,8 +85,9 @@ impl Runner {
         let position = self.crew.first + self.index;
         let run = Arc::new(Run::new(position, task, options, body, payload, permit.call.clone(), together));
         state.runs.insert((run.task.id.clone(), run.task.head.fence), run.clone());
-        // A test of a time limit wants the clock to pass its slow handler, and a resident never returns.
-        let is_passed_soon = time_limit.is_some() || run.task.is_resident();
+        // A test of a time limit wants the clock to pass its slow handler, and a resident never returns. A shared call holds the
+        // clock itself, once its tasks are gathered.
+        let is_passed_soon = time_limit.is_some() || is_unlimited;
         let busy = if is_passed_soon { Busy::handler() } else { Busy::library() };
         self.tasks.spawn(self.clone().run(run, permit, Some(admission), busy));
     }

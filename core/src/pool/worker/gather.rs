@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 use std::pin::pin;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
@@ -18,6 +18,7 @@ use ponos_base::time::settable::Busy;
 use ponos_handler::{Condition, Host, Permit, first_line};
 use ponos_model::error::{Error, Result};
 use ponos_model::handler::call::{CancelLevel, Interrupt, Stage, Terms, must_stop};
+use smol_str::SmolStr;
 use tokio::sync::{Notify, oneshot};
 
 use super::done::Done;
@@ -41,8 +42,10 @@ const NOT_FOR_MANY: &str =
 type End = Result<Done, String>;
 
 /// What the tasks of one call have in common.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Shape {
+    /// Absent if tenants share calls.
+    tenant: Option<SmolStr>,
     version: u32,
     time_limit: Option<u64>,
     /// The most tasks of the call.
@@ -69,6 +72,7 @@ pub(crate) struct Gatherer {
     time: Duration,
     open: Mutex<BTreeMap<Shape, Gathering>>,
     opened: AtomicUsize,
+    keeps_tenants_apart: AtomicBool,
     /// How many claimed tasks no handler has got, and how many of those are in no queued call yet.
     unstarted: Arc<AtomicUsize>,
     unqueued: Arc<AtomicUsize>,
@@ -124,6 +128,7 @@ impl Gatherer {
             time: options.gather.unwrap_or(DEFAULT_GATHER_TIME),
             open: Mutex::default(),
             opened: AtomicUsize::new(0),
+            keeps_tenants_apart: AtomicBool::new(false),
             unstarted: Arc::default(),
             unqueued: Arc::default(),
             progress: Notify::new(),
@@ -152,14 +157,20 @@ impl Gatherer {
         let failures = run.task.head.failures;
         let runs_alone = run.task.suspicion().share > 0 || (failures > 0 && !run.has_retries());
         let size = if runs_alone { 1 } else { self.together / SHRINK_FACTOR.saturating_pow(failures) };
-        Shape { version: run.task.spec.version, time_limit: run.options.time_limit, size: size.max(1) }
+        let tenant = self.keeps_tenants_apart.load(Ordering::Relaxed).then(|| run.task.spec.tenant.clone());
+        Shape {
+            tenant,
+            version: run.task.spec.version,
+            time_limit: run.options.time_limit,
+            size: size.max(1),
+        }
     }
 
     /// Ends the gathering with this number, unless it is full already.
-    fn close(&self, shape: Shape, number: usize) {
+    fn close(&self, shape: &Shape, number: usize) {
         let mut open = self.open.lock();
-        if open.get(&shape).is_some_and(|gathering| gathering.number == number) {
-            open.remove(&shape).into_iter().for_each(Gathering::close);
+        if open.get(shape).is_some_and(|gathering| gathering.number == number) {
+            open.remove(shape).into_iter().for_each(Gathering::close);
         }
     }
 
@@ -180,6 +191,13 @@ impl Gathering {
 }
 
 impl Runner {
+    /// From now on, each call of its kind has the tasks of one tenant.
+    pub(crate) fn gather_tenants_apart(&self) {
+        if let Some(gatherer) = &self.crew.gatherer {
+            gatherer.keeps_tenants_apart.store(true, Ordering::Relaxed);
+        }
+    }
+
     /// Waits until the call that has got this task has ended.
     pub(super) async fn run_together(self: &Arc<Self>, gatherer: &Arc<Gatherer>, run: &Arc<Run>) -> End {
         if run.task.is_resident() {
@@ -191,7 +209,8 @@ impl Runner {
         let shape = gatherer.shape_of(run);
         {
             let mut open = gatherer.open.lock();
-            let gathering = open.entry(shape).or_insert_with(|| self.open_gathering(gatherer, shape));
+            let gathering =
+                open.entry(shape.clone()).or_insert_with(|| self.open_gathering(gatherer, shape.clone()));
             gathering.members.push(Member { job: Job::new(self.clone(), run.clone()), end });
             if gathering.members.len() == shape.size {
                 open.remove(&shape).into_iter().for_each(Gathering::close);
@@ -212,7 +231,7 @@ impl Runner {
                 biased;
                 members = &mut closed => members,
                 () = runner.until_gathered(&gatherer) => {
-                    gatherer.close(shape, number);
+                    gatherer.close(&shape, number);
                     closed.await
                 }
             };
@@ -225,7 +244,7 @@ impl Runner {
     /// Returns when the time to gather is over, and the tasks that were ready by then have been claimed.
     async fn until_gathered(&self, gatherer: &Gatherer) {
         let gathered = async {
-            time::sleep_awake(time::awake() + gatherer.time).await;
+            time::sleep(gatherer.time).await;
             let give_up_at = time::awake() + MAX_CATCH_UP_TIME;
             loop {
                 let progress = gatherer.progress.notified();
@@ -371,11 +390,6 @@ impl Run {
         runs
     }
 
-    /// Whether its handler has other tasks too.
-    pub(crate) fn shares_call(self: &Arc<Self>) -> bool {
-        matches!(&self.owner_of_permit().together, Together::Call(shared) if shared.jobs.len() > 1)
-    }
-
     /// Whether its kind has the option `together`.
     pub(crate) const fn is_gathered(&self) -> bool {
         !matches!(self.together, Together::No)
@@ -409,19 +423,21 @@ impl Job {
         given.clone()
     }
 
-    /// Takes the ends of [those tasks](Job::gathered), in their order. Returns how the handler has to end.
+    /// Takes the ends of [those tasks](Job::gathered), each with the place of its task among them. Returns how the handler has to end.
     ///
     /// # Errors
     /// The text with which the handler fails.
     #[doc(hidden)]
-    pub fn end_gathered(&self, mut ends: Vec<End>) -> End {
+    pub fn end_gathered(&self, mut ends: Vec<(usize, End)>) -> End {
         let tasks = self.gathered().len();
-        if ends.len() != tasks {
+        ends.sort_by_key(|(place, _)| *place);
+        if !ends.iter().map(|(place, _)| *place).eq(0..tasks) {
             return Err(format!(
-                "the handler has returned {} results for {tasks} tasks: return one for each, in their order",
+                "the handler has to return one result for each task, and leave all tasks in its list: tasks={tasks} results={}",
                 ends.len()
             ));
         }
+        let mut ends: Vec<_> = ends.into_iter().map(|(_, end)| end).collect();
         let Together::Call(shared) = &self.run.together else {
             return self.run.with_meaning(ends.swap_remove(0));
         };

@@ -113,7 +113,7 @@ impl Handlers {
     ///
     /// ```
     /// use ponos::pool::{Handlers, Job, KindOptions};
-    /// let shout = async |jobs: Vec<Job>| {
+    /// let shout = async |jobs: std::sync::Arc<[Job]>| {
     ///     let each = |job: &Job| std::str::from_utf8(job.payload()).map(str::to_uppercase);
     ///     Ok::<_, std::str::Utf8Error>(jobs.iter().map(each).collect())
     /// };
@@ -122,7 +122,7 @@ impl Handlers {
     #[must_use]
     pub fn on_many<H, F, R, E>(self, kind: &str, handler: H) -> Self
     where
-        H: Fn(Vec<Job>) -> F + Send + Sync + 'static,
+        H: Fn(Arc<[Job]>) -> F + Send + Sync + 'static,
         F: Future<Output = Result<Vec<Result<R, E>>, E>> + Send + 'static,
         R: Into<Done> + 'static,
         E: Display + 'static,
@@ -130,12 +130,14 @@ impl Handlers {
         self.on(kind, move |call: Job| {
             let jobs = call.gathered();
             // All its tasks may have been cancelled just now.
-            let ending = (!jobs.is_empty()).then(|| handler(jobs));
+            let ending = (!jobs.is_empty()).then(|| handler(jobs.into()));
             async move {
                 let Some(ending) = ending else { return call.end_gathered(Vec::new()) };
                 let ends = ending.await.map_err(|error| error.to_string())?.into_iter();
                 call.end_gathered(
-                    ends.map(|end| end.map(Into::into).map_err(|error| error.to_string())).collect(),
+                    ends.map(|end| end.map(Into::into).map_err(|error| error.to_string()))
+                        .enumerate()
+                        .collect(),
                 )
             }
         })

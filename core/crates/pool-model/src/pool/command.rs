@@ -502,6 +502,8 @@ structs! {
         pub slot: u64,
         /// When a refused spend will fit.
         pub due: u64,
+        /// When its spender has to ask again, to keep its turn.
+        pub asks_at: u64,
         /// Whether the rate of its tenant has refused it.
         pub is_of_tenant: bool,
         /// The holds that begin, or end earlier.

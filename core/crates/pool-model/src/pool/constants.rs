@@ -90,6 +90,12 @@ constants! {
     MAX_BUDGET_TICKETS: usize = 64;
     /// For how long the units of a ticket are reserved once they are free.
     TICKET_GRACE_MS: u64 = 2_000;
+    /// While this share of a budget is free, those who wait for more ask again, so that the turn of a task that is gone lapses.
+    IDLE_SHARE_OF_RATE: u64 = 10;
+    /// They do so once in a slot, but not more often than this.
+    MIN_RENEWAL_MS: u64 = 1_000;
+    /// Nor less often than this.
+    MAX_RENEWAL_MS: u64 = 60_000;
     /// After a budget's hold, tasks start one by one for its period divided by this, within the next two bounds.
     PACED_SHARE_OF_PERIOD: u64 = 10;
     /// The shortest such time.

@@ -415,6 +415,8 @@ pub mod part {
     pub const CLOSED: &[u8] = b"tf";
     /// The last [`BudgetWait`](crate::pool::inspect::why::BudgetWait).
     pub const BUDGET_WAIT: &[u8] = b"th";
+    /// With a fence: the [receipts](crate::pool::control::budget::Receipt) of steps that this run has left open.
+    pub const RECEIPTS: &[u8] = b"tl";
     /// The workers that could not read the task.
     pub const DECLINED: &[u8] = b"td";
     /// There once the task has started a child with its own key. It then gives up that key while it waits.

@@ -172,6 +172,10 @@ end
 
 function machine.undo_start(task)
   task.starts = max(0, task.starts - 1)
+  machine.uncount_start(task)
+end
+
+function machine.uncount_start(task)
   local rates = rates_of(task)
   for at = 1, rates and not resumes_workflow(task) and #rates or 0 do
     local each = rates[at]

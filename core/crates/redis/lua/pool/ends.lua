@@ -62,6 +62,7 @@ function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
   elseif ending == <Ending.Again> and task.cancelled == 0 then
     machine.begin_again(task, value)
   elseif ending == <Ending.Held> then
+    machine.uncount_start(task)
     machine.requeue(task, 0, <State.Delayed>)
     machine.return_turn(task)
   elseif ending == <Ending.Requeue> and not has_failed then

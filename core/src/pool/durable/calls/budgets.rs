@@ -10,29 +10,33 @@ use futures_util::future::join_all;
 use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
+use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::command::{Command, Reply, Settle, Spend, Spent};
-use ponos_pool_model::pool::control::budget::{DueHold, MAX_UNITS, Spender};
+use ponos_pool_model::pool::control::budget::{DueHold, MAX_UNITS, Rates, Receipt, Spender};
 use ponos_pool_model::pool::control::hold::TimedHold;
 use ponos_pool_model::pool::durable::replay::CallId;
 use ponos_pool_model::pool::inspect::why::BudgetWait;
-use ponos_pool_model::pool::keys::{self, Key, part};
+use ponos_pool_model::pool::keys::{self, Fields, Key, part};
 use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
 
 use crate::pool::control::budgets::LONGEST_PERIOD;
 use crate::pool::durable::ordering::Written;
 use crate::pool::durable::origin::Origin;
-use crate::pool::durable::state::Receipt;
 use crate::pool::options::check_name;
 use crate::pool::worker::job::Job;
 use crate::pool::worker::lending::LentPermit;
 use crate::pool::worker::run::Run;
+use crate::pool::worker::runner::Runner;
 
 /// A handler that waits asks again after this time, or after an eighth of its wait so far. Others may have settled below their estimates.
 const MIN_ASK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// How many spends of a run can still be settled.
 const MAX_OPEN_RECEIPTS: usize = 10_000;
+
+/// A provider may send `Retry-After: 0`, and a hold uses no retry. Without a pause, its tasks would call in a busy loop.
+const MIN_HOLD: Duration = Duration::from_millis(250);
 
 /// Counts a try as one that has asked to go back to the queue, until it is dropped.
 struct Refusal<'a> {
@@ -50,6 +54,35 @@ impl<'a> Refusal<'a> {
 impl Drop for Refusal<'_> {
     fn drop(&mut self) {
         self.run.durable.spends.lock().refused_tries.retain(|other| Some(*other) != self.call);
+    }
+}
+
+/// A wait for a budget inside a handler. It holds no permit, and the time limit begins again after it.
+struct WaitInHandler {
+    owner: Arc<Run>,
+    _permit: LentPermit,
+}
+
+impl WaitInHandler {
+    fn begin(job: &Job) -> Self {
+        let owner = job.run.owner_of_permit();
+        let wait = Self { _permit: LentPermit::new(job.runner.clone(), owner.clone()), owner };
+        wait.count(|waits| waits + 1);
+        wait
+    }
+
+    fn count(&self, change: fn(usize) -> usize) {
+        let spends = &mut *self.owner.durable.spends.lock();
+        spends.waits = change(spends.waits);
+        for run in self.owner.runs_of_call() {
+            run.call.with(|calls, id| calls.set_timed(id, spends.waits == 0));
+        }
+    }
+}
+
+impl Drop for WaitInHandler {
+    fn drop(&mut self) {
+        self.count(|waits| waits - 1);
     }
 }
 
@@ -99,8 +132,17 @@ impl Job {
         let mut receipt = None;
         if call.is_some() || !(is_stored || is_replaying) {
             let _no_suspension = self.work(budget)?;
+            self.check_tenants_of_call(budget).await?;
             let slot = self.until_granted(call, budget, estimate).await?;
-            receipt = Some(Receipt { budget: budget.into(), slot, estimate });
+            receipt = Some(Receipt {
+                number: 0,
+                budget: budget.into(),
+                slot,
+                estimate,
+                is_of_step: call.is_some(),
+            });
+        } else {
+            self.warn_of_replayed_spend();
         }
         let spends = &mut *self.run.durable.spends.lock();
         spends.count += 1;
@@ -112,37 +154,63 @@ impl Job {
                 spends.has_unsaved_spend |= receipt.is_some();
             }
         }
-        spends.receipts.extend(receipt.map(|receipt| (spends.count, receipt)));
+        spends
+            .receipts
+            .extend(receipt.map(|receipt| (spends.count, Receipt { number: spends.count, ..receipt })));
         if spends.receipts.len() > MAX_OPEN_RECEIPTS {
             spends.receipts.pop_first();
         }
         Ok(format!("{}-{}", self.fence(), spends.count))
     }
 
+    fn warn_of_replayed_spend(&self) {
+        const MESSAGE: &str = "a replay does not count a spend outside of steps, nor its settle: spend inside the step that makes the request";
+        if self.runner.pool.shared.warnings.is_first(MESSAGE, &self.run.task.spec.kind) {
+            tracing::warn!(id = ?self.id(), kind = ?self.kind(), "{MESSAGE}");
+        }
+    }
+
+    /// A tenant's rate has to count only its own tasks, and hold only those. So a call of several tenants goes back, and from then on
+    /// this worker gathers each tenant apart.
+    async fn check_tenants_of_call(&self, budget: &str) -> Result<()> {
+        let runs = self.run.runs_of_call();
+        let is_of_one_tenant = runs.iter().all(|run| run.task.spec.tenant == self.run.task.spec.tenant);
+        let has_spent =
+            |run: &Arc<Run>| run.durable.spends.lock().outside_steps.iter().any(|known| known == budget);
+        if is_of_one_tenant || runs.iter().any(has_spent) {
+            return Ok(());
+        }
+        let rates = self.retry_outages(|| self.runner.pool.shared.rates_of(budget)).await?;
+        if rates.and_then(Rates::decode).is_none_or(|rates| rates.tenant_rate == NEVER) {
+            return Ok(());
+        }
+        self.runner.gather_tenants_apart();
+        Err(self.go_back())
+    }
+
     /// Returns the slot that counts the spend.
     async fn until_granted(&self, call: Option<CallId>, budget: &str, cost: u64) -> Result<u64> {
         let began = time::now();
         let _refusal = Refusal::new(&self.run, call);
-        let mut lent_permit = None;
+        let mut waiting = None;
         let mut wait = BudgetWait { fence: self.fence(), budget: budget.into(), ..BudgetWait::default() };
         let slot = loop {
             let goes_back = self.loses_nothing_by_stopping();
-            let Spent { slot, due, is_of_tenant, holds } = self.ask_budget(budget, cost, goes_back).await?;
+            let Spent { slot, due, asks_at, is_of_tenant, holds } =
+                self.ask_budget(budget, cost, goes_back).await?;
             if slot > 0 {
                 break slot;
             }
             self.store_holds(holds).await;
-            // The other tenants of a call must not wait for this one's budget.
-            if (goes_back && self.loses_nothing_by_stopping()) || (is_of_tenant && self.run.shares_call()) {
+            if goes_back && self.loses_nothing_by_stopping() {
                 return Err(self.go_back());
             }
             if wait.due != due {
                 wait = BudgetWait { is_of_tenant, due, ..wait };
                 self.write_part(part::BUDGET_WAIT, wait.encode()).await?;
             }
-            lent_permit
-                .get_or_insert_with(|| LentPermit::new(self.runner.clone(), self.run.owner_of_permit()));
-            let left = Duration::from_millis(due.saturating_sub(self.engine_time()).max(1));
+            waiting.get_or_insert_with(|| WaitInHandler::begin(self));
+            let left = Duration::from_millis(asks_at.saturating_sub(self.engine_time()).max(1));
             tokio::select! {
                 biased;
                 () = self.cancelled() => {}
@@ -230,8 +298,8 @@ impl Job {
 
     /// Replaces the estimate of a [spend](Job::spend) with its true cost. What that frees goes to the tasks that wait.
     ///
-    /// *Errors*: `Invalid` for a text that is no receipt. *Consistency*: only the first call for a receipt counts, and only in the run that
-    /// has got it. If the engine cannot be reached, the estimate stays, with a warning. *Cost*: one round trip, shared with others.
+    /// *Errors*: `Invalid` for a text that is no receipt. *Consistency*: only the first call for a receipt counts. A later step of its task
+    /// may make it, unless the worker has died in between. If the engine cannot be reached, the estimate stays, with a warning. *Cost*: one round trip, shared with others.
     pub async fn settle(&self, receipt: &str, cost: u64) -> Result<()> {
         let settled = self.in_turn(Written("settle", &[]), self.settle_once(receipt, cost)).await;
         settled.map_err(|error| error.at("job.settle", self.kind()))
@@ -245,21 +313,20 @@ impl Job {
             Error::invalid(format!("{} is no receipt: give what spend has returned", quoted(receipt)))
         })?;
         self.note_activity();
-        let Some(run) = self
+        let run = self
             .run
             .runs_of_call()
             .into_iter()
-            .find(|run| run.task.head.fence == fence && run.has_receipt(number))
-        else {
-            return Ok(());
+            .find(|run| run.task.head.fence == fence && run.has_receipt(number));
+        let open = match &run {
+            Some(run) => run.durable.spends.lock().receipts.remove(&number),
+            None if fence < self.fence() => self.take_stored_receipt(fence, number).await?,
+            None => None,
         };
-        let Some(Receipt { budget, slot, estimate }) = run.durable.spends.lock().receipts.remove(&number)
-        else {
-            return Ok(());
-        };
+        let Some(Receipt { budget, slot, estimate, .. }) = open else { return Ok(()) };
         let pool = &self.runner.supervisor.pool;
         let token = pool.shared.new_token();
-        let tenant = run.task.spec.tenant.clone();
+        let tenant = run.as_ref().unwrap_or(&self.run).task.spec.tenant.clone();
         let settle =
             Settle { token, budget: budget.clone(), tenant, slot, estimate, cost: cost.min(MAX_UNITS) };
         match pool.apply_to_budget(&self.runner.pool, &budget, Arc::new(Command::Settle(settle))).await {
@@ -271,6 +338,20 @@ impl Job {
             }
         }
         Ok(())
+    }
+
+    /// Removes a receipt that an earlier run has left open, so that no other run settles it too.
+    async fn take_stored_receipt(&self, fence: u64, number: u64) -> Result<Option<Receipt>> {
+        let _settling = self.run.durable.settling.lock().await;
+        let _no_suspension = self.work("")?;
+        let part = receipts_part(fence);
+        let key = [keys::parts(&self.run.task).then(&part)];
+        let stored = self.retry_outages(|| self.runner.pool.shared.get(&key)).await?.pop().flatten();
+        let mut open: Vec<Receipt> = stored.and_then(Wire::decode).unwrap_or_default();
+        let Some(place) = open.iter().position(|receipt| receipt.number == number) else { return Ok(None) };
+        let receipt = open.swap_remove(place);
+        self.write_part(&part, open.encode()).await?;
+        Ok(Some(receipt))
     }
 
     /// Keeps all tasks of its kind queued for this time, as `Retry-After` asks. This task goes back to its place in the queue without
@@ -312,7 +393,7 @@ impl Job {
         self.check_run()?;
         let _refusal = Refusal::new(&self.run, self.try_of(origin)?.map(|(call, _)| call));
         let _no_suspension = self.work("")?;
-        let until = self.engine_time() + time::whole_ms(time);
+        let until = self.engine_time() + time::whole_ms(time.max(MIN_HOLD));
         let hold = Command::Hold((limit.clone().into(), TimedHold::until(until)));
         let stored = self.runner.supervisor.pool.apply_under(&limit, hold).await;
         loop {
@@ -332,6 +413,21 @@ impl Job {
             self.run.stop_call(&Outcome::Postponed(until.saturating_sub(self.engine_time())), false);
         }
         Err(self.go_back())
+    }
+}
+
+fn receipts_part(fence: u64) -> Key {
+    Key::new().then(part::RECEIPTS).number(fence)
+}
+
+impl Runner {
+    /// Stores the open receipts of steps, for the next runs of the task. If that fails, their estimates stay spent.
+    pub(in crate::pool::durable) async fn store_open_receipts(&self, run: &Run) {
+        let receipts = std::mem::take(&mut run.durable.spends.lock().receipts);
+        let open: Vec<_> = receipts.into_values().filter(|receipt| receipt.is_of_step).collect();
+        if !open.is_empty() {
+            drop(self.write_part(run, &receipts_part(run.task.head.fence), open.encode()).await);
+        }
     }
 }
 

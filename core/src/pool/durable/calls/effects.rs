@@ -85,8 +85,8 @@ impl Job {
     }
 
     #[boxed]
-    pub(crate) async fn write_part(&self, part: &'static [u8], value: Bytes) -> Result<()> {
-        let write = Write { claim: self.run.task.claim(), part: part.into(), value };
+    pub(crate) async fn write_part(&self, part: &[u8], value: Bytes) -> Result<()> {
+        let write = Write { claim: self.run.task.claim(), part: Bytes::copy_from_slice(part), value };
         self.write(Command::Write(write), None, |_, _| {}).await.map(drop)
     }
 

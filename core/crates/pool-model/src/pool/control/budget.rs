@@ -2,14 +2,15 @@
 //!
 //! A budget counts what was spent in a sliding window, which has slots. A spend that does not fit is refused, and its line gets a
 //! ticket. Later spends have to leave room for all earlier tickets, so small costs cannot starve a large one.
+//! A ticket lapses unless its line asks again in time, because its task may have been cancelled.
 
 use bytes::Bytes;
 use smol_str::SmolStr;
 
 use super::hold::TimedHold;
 use crate::pool::constants::{
-    BUDGET_SLOTS, MAX_BUDGET_TICKETS, MAX_PACE_MICROS, MAX_PACED_MS, MIN_BUDGET_MARGIN_MS, MIN_PACED_MS,
-    PACE_PERCENT, PACED_SHARE_OF_PERIOD, TICKET_GRACE_MS,
+    BUDGET_SLOTS, IDLE_SHARE_OF_RATE, MAX_BUDGET_TICKETS, MAX_PACE_MICROS, MAX_PACED_MS, MAX_RENEWAL_MS,
+    MIN_BUDGET_MARGIN_MS, MIN_PACED_MS, MIN_RENEWAL_MS, PACE_PERCENT, PACED_SHARE_OF_PERIOD, TICKET_GRACE_MS,
 };
 use crate::pool::keys;
 use crate::pool::wire::structs;
@@ -56,8 +57,8 @@ structs! {
         pub spender: Spender,
         /// The cost that was refused.
         pub cost: u64,
-        /// When that will fit.
-        pub due: u64,
+        /// When its spender asks again.
+        pub asks_at: u64,
     }
 
     /// The use of a budget by all tenants, or by one. It begins as a [`Holder`](crate::pool::records::Holder) does, so that the same
@@ -71,6 +72,20 @@ structs! {
         pub slots: Vec<Slot>,
         /// Its tickets, oldest first.
         pub tickets: Vec<Ticket>,
+    }
+
+    /// A spend that is not settled yet.
+    pub struct Receipt {
+        /// Its number in its run.
+        pub number: u64,
+        /// The name of the budget.
+        pub budget: SmolStr,
+        /// The end of the slot that counts it.
+        pub slot: u64,
+        /// What was spent.
+        pub estimate: u64,
+        /// Whether it was made inside a step, whose result may take it to a later run.
+        pub is_of_step: bool,
     }
 
     /// A hold that the worker has to store, because the budget may be in another part than the tasks.
@@ -98,7 +113,7 @@ impl Window {
     pub fn advance(&mut self, now: u64, latest: u64) {
         self.slots.retain(|slot| slot.ends > now);
         self.slots.iter_mut().for_each(|slot| slot.ends = slot.ends.min(latest));
-        self.tickets.retain(|ticket| ticket.due + TICKET_GRACE_MS > now);
+        self.tickets.retain(|ticket| ticket.asks_at + TICKET_GRACE_MS > now);
     }
 
     /// The units that count at this time.
@@ -110,7 +125,7 @@ impl Window {
     /// When nothing in it counts any more; 0 if it is empty.
     #[must_use]
     pub fn expiry(&self) -> u64 {
-        let tickets = self.tickets.iter().map(|ticket| ticket.due + TICKET_GRACE_MS);
+        let tickets = self.tickets.iter().map(|ticket| ticket.asks_at + TICKET_GRACE_MS);
         tickets.chain(self.slots.last().map(|slot| slot.ends)).max().unwrap_or(0)
     }
 
@@ -184,10 +199,19 @@ pub struct Meter {
 }
 
 impl Meter {
-    /// Keeps the tasks of a spender's kind queued until `due`. Afterwards they start one by one for a while, or most of them would only
+    /// When a spender asks again whose cost will fit at `due`.
+    #[must_use]
+    pub fn asks_at(&self, due: u64, now: u64) -> u64 {
+        let renewal = (self.period / BUDGET_SLOTS).clamp(MIN_RENEWAL_MS, MAX_RENEWAL_MS);
+        let idle_from = self.window.due(self.rate, 0, self.rate.div_ceil(IDLE_SHARE_OF_RATE), now);
+        due.min(idle_from.max(now + renewal))
+    }
+
+    /// Keeps the tasks of a spender's kind queued until it asks again. Afterwards they start one by one for a while, or most of them would only
     /// be refused again. Tasks that share calls have to start together.
     #[must_use]
-    pub fn hold(&self, spender: &Spender, due: u64, stamp: u64) -> DueHold {
+    pub fn hold(&self, spender: &Spender, due: u64, now: u64, stamp: u64) -> DueHold {
+        let asks_at = self.asks_at(due, now);
         let (limit, kind) = match &self.tenant {
             Some(tenant) => (keys::tenant_limit(&**tenant), spender.kind.clone()),
             None => (keys::kind_limit(&*spender.kind), SmolStr::default()),
@@ -196,9 +220,10 @@ impl Meter {
             kind,
             budget: self.budget.clone(),
             stamp,
-            next: due * 1_000,
+            next: asks_at * 1_000,
             interval: if spender.shares_calls { 0 } else { self.window.pace(self.rate, self.period) },
-            expires: due + (self.period / PACED_SHARE_OF_PERIOD).clamp(MIN_PACED_MS, MAX_PACED_MS),
+            due,
+            expires: asks_at + (self.period / PACED_SHARE_OF_PERIOD).clamp(MIN_PACED_MS, MAX_PACED_MS),
         };
         DueHold { part: spender.part, limit: limit.into(), hold }
     }

@@ -24,6 +24,8 @@ structs! {
         pub interval: u64,
         /// When it is deleted.
         pub expires: u64,
+        /// When the wait is expected to end. A budget lets a task ask again before that.
+        pub due: u64,
     }
 }
 
@@ -31,7 +33,7 @@ impl TimedHold {
     /// The hold that a handler sets.
     #[must_use]
     pub fn until(time: u64) -> Self {
-        Self { next: time * 1_000, expires: time, ..Self::default() }
+        Self { next: time * 1_000, expires: time, due: time, ..Self::default() }
     }
 
     /// Until when it blocks starts, if it does.

@@ -37,6 +37,7 @@ impl Machine<'_> {
             Ending::Wait if !task.head.cancelled => self.suspend_run(task, end),
             Ending::Again if !task.head.cancelled => self.begin_again(task, &end.value),
             Ending::Held => {
+                self.uncount_start(&task);
                 self.requeue_in(task, 0, State::Delayed);
                 self.return_turn(&end.claim.id);
             }

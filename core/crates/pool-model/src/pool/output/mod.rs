@@ -58,8 +58,6 @@ structs! {
         pub checkpoint: SmolStr,
         /// The hash of the value that the checkpoint must have, if that can be replaced; otherwise 0.
         pub value_hash: u64,
-        /// Whether the run was suspended here, at a checkpoint that it had reached before.
-        pub is_suspension: bool,
     }
 
     /// One write of output.

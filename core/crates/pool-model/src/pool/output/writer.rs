@@ -1,9 +1,11 @@
 //! The output of a run: which chunks count, and which page is stored next.
 //!
 //! A chunk of a step counts if that step is done. A chunk outside of steps counts if a checkpoint has followed it, or its run ends the task.
+//! A replay writes such chunks again. That is silent if the text is the same, and otherwise the new text takes the place of the old one.
 //! Relies on: each page is stored before the next one, and before the checkpoint or the end that follows it.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
+use std::ops::Range;
 
 use bytes::Bytes;
 use ponos_model::hash;
@@ -54,15 +56,6 @@ struct Sent {
     fence: u64,
 }
 
-/// The chunks outside of steps that earlier runs have written, and this one has not.
-#[derive(Debug, Default)]
-struct Earlier {
-    /// Their texts in order, by their [`Source::cursor`].
-    texts: BTreeMap<u64, VecDeque<Bytes>>,
-    /// The mark behind them.
-    mark: Mark,
-}
-
 /// The output and the published values of a task, as its run knows them.
 #[derive(Debug, Default)]
 pub struct Writer {
@@ -72,7 +65,10 @@ pub struct Writer {
     /// How many chunks are outside of steps, and how many of those a stored checkpoint follows.
     outside: u32,
     confirmed: u32,
-    earlier: Earlier,
+    /// The chunks of earlier runs that this one has not passed yet.
+    unreplayed: Range<usize>,
+    /// Whether this run has written outside of steps.
+    has_written_outside: bool,
     published: BTreeMap<SmolStr, Bytes>,
     has_new_output: bool,
     has_new_values: bool,
@@ -100,10 +96,7 @@ impl Writer {
             fence: stored.pages.last().map_or(0, |page| page.fence),
         };
         writer.discard_unconfirmed(journal);
-        writer.earlier.mark = writer.marks.last().cloned().unwrap_or_default();
-        for chunk in writer.chunks.iter().filter(|chunk| !chunk.source.is_step) {
-            writer.earlier.texts.entry(chunk.source.cursor).or_default().push_back(chunk.text.clone());
-        }
+        writer.unreplayed = 0..writer.chunks.len();
         writer
     }
 
@@ -128,19 +121,80 @@ impl Writer {
             Some(step) => Source { is_step: true, step, cursor: 0 },
             None => Source { cursor: journal.replay.cursor(), ..Source::default() },
         };
-        if text.is_empty() || (!source.is_step && self.earlier.take(source.cursor, &text, journal)) {
+        if text.is_empty() {
             return Ok(());
         }
-        let chunk = Chunk::behind(self.hash_before(self.chunks.len()), source, text);
+        let mut place = self.chunks.len();
+        if !source.is_step {
+            self.has_written_outside = true;
+            if self.replays(&source, &text) {
+                return Ok(());
+            }
+            place = self.make_room(&source, journal);
+        }
+        let chunk = Chunk::behind(self.hash_before(place), source, text);
         let bytes = self.bytes + chunk.bytes();
         if bytes > MAX_OUTPUT_BYTES {
             return Err(TooLarge(bytes));
         }
+        self.has_new_output = true;
+        if place < self.chunks.len() {
+            self.insert(place, chunk);
+            return Ok(());
+        }
         self.bytes = bytes;
         self.outside += u32::from(!chunk.source.is_step);
         self.chunks.push(chunk);
-        self.has_new_output = true;
         Ok(())
+    }
+
+    /// Passes the next chunk that an earlier run has written at this place, if it has the same text.
+    fn replays(&mut self, source: &Source, text: &Bytes) -> bool {
+        let next = self.unreplayed.clone().find(|index| self.chunks[*index].source == *source);
+        let Some(index) = next.filter(|index| self.chunks[*index].text == *text) else { return false };
+        self.unreplayed.start = index + 1;
+        true
+    }
+
+    /// Discards what earlier runs have written in the place of a new chunk outside of steps, and returns that place.
+    fn make_room(&mut self, source: &Source, journal: &Journal) -> usize {
+        // A loop that goes on at a remembered value does not write its earlier rounds again, so they have to stay.
+        let may_skip = self.may_skip_rounds(journal);
+        if self.unreplayed.is_empty() || (may_skip && source.cursor == 0) {
+            return self.chunks.len();
+        }
+        let Range { start, end } = self.unreplayed;
+        let is_passed = |chunk: &Chunk| chunk.source.is_step && journal.replay.has_begun(&chunk.source.step);
+        let passed =
+            self.chunks[start..end].iter().rposition(is_passed).map_or(start, |last| start + last + 1);
+        let is_ahead = |chunk: &Chunk| chunk.source == *source || (!may_skip && journal.is_replaying());
+        let place = self.chunks[passed..end].iter().position(is_ahead).map_or(end, |first| passed + first);
+        let replaced = self.chunks[place..end].iter().take_while(|chunk| chunk.source == *source).count();
+        self.unreplayed.start = place + replaced;
+        self.discard(|index, other| (start..place + replaced).contains(&index) && other == source);
+        if self.unreplayed.is_empty() { self.chunks.len() } else { self.unreplayed.start }
+    }
+
+    fn may_skip_rounds(&self, journal: &Journal) -> bool {
+        journal.replay.cursor() != 0
+            || (!journal.is_workflow && self.marks.iter().any(|mark| mark.value_hash != 0))
+    }
+
+    /// Puts a chunk outside of steps before the unreplayed ones.
+    fn insert(&mut self, place: usize, chunk: Chunk) {
+        let outside_before = self.chunks[..place].iter().filter(|chunk| !chunk.source.is_step).count() as u32;
+        self.chunks.insert(place, chunk);
+        self.unreplayed = place + 1..self.unreplayed.end + 1;
+        self.recount_marks(|chunks| chunks + u32::from(chunks > outside_before));
+        self.note_change_from(place);
+    }
+
+    /// To be called when a run has got as far as it can. Discards what earlier runs have written outside of steps beyond its own text.
+    pub fn end_replay(&mut self, journal: &Journal) {
+        if self.has_written_outside && !self.may_skip_rounds(journal) {
+            let unreplayed = self.unreplayed.clone();
+            self.discard(|index, source| !source.is_step && unreplayed.contains(&index));
+        }
     }
 
     /// Sets a value. A replay does not take it back to an older one.
@@ -176,8 +230,9 @@ impl Writer {
 
     /// To be called before the task is suspended.
     pub fn mark_suspension(&mut self, journal: &Journal) {
+        self.end_replay(journal);
         if let Some(checkpoint) = journal.newest_checkpoint() {
-            self.add_mark(Mark { checkpoint: checkpoint.clone(), is_suspension: true, ..Mark::default() });
+            self.add_mark(Mark { checkpoint: checkpoint.clone(), ..Mark::default() });
         }
     }
 
@@ -190,7 +245,7 @@ impl Writer {
 
     /// Discards the chunks of a try that has not succeeded.
     pub fn discard_step(&mut self, name: &str) {
-        self.discard(|source| source.is_step && source.step == name);
+        self.discard(|_, source| source.is_step && source.step == name);
     }
 
     /// Discards the chunks of all steps that are not done.
@@ -198,7 +253,7 @@ impl Writer {
         let is_done = |name: &str| {
             journal.get(name).is_some_and(|stored| stored.checkpoint.state == CheckpointState::Done)
         };
-        self.discard(|source| source.is_step && !is_done(&source.step));
+        self.discard(|_, source| source.is_step && !is_done(&source.step));
     }
 
     /// Discards all that another run would write again.
@@ -217,19 +272,51 @@ impl Writer {
         let confirmed = self.marks.last().map_or(0, |mark| mark.chunks);
         self.confirmed = confirmed;
         let mut outside = 0;
-        self.discard(|source| {
+        self.discard(|_, source| {
             outside += u32::from(!source.is_step);
             !source.is_step && outside > confirmed
         });
     }
 
-    /// The next page writes the chunks behind the first discarded one again.
-    fn discard(&mut self, mut is_discarded: impl FnMut(&Source) -> bool) {
-        let Some(first) = self.chunks.iter().position(|chunk| is_discarded(&chunk.source)) else { return };
-        for Chunk { source, text, .. } in self.chunks.split_off(first).into_iter().skip(1) {
-            if !is_discarded(&source) {
-                self.chunks.push(Chunk::behind(self.hash_before(self.chunks.len()), source, text));
+    fn discard(&mut self, mut is_discarded: impl FnMut(usize, &Source) -> bool) {
+        let mut discarded = Vec::new();
+        // Their numbers among the chunks outside of steps.
+        let mut discarded_outside = Vec::new();
+        let mut index = 0;
+        let mut outside = 0;
+        self.chunks.retain(|Chunk { source, .. }| {
+            let stays = !is_discarded(index, source);
+            if !stays {
+                discarded.push(index);
+                discarded_outside.extend((!source.is_step).then_some(outside));
             }
+            index += 1;
+            outside += u32::from(!source.is_step);
+            stays
+        });
+        let Some(&first) = discarded.first() else { return };
+        let moved = |index: usize| index - discarded.partition_point(|gone| *gone < index);
+        self.unreplayed = moved(self.unreplayed.start)..moved(self.unreplayed.end);
+        self.recount_marks(|chunks| chunks - discarded_outside.partition_point(|gone| *gone < chunks) as u32);
+        self.note_change_from(first);
+    }
+
+    /// Changes each count of chunks outside of steps.
+    fn recount_marks(&mut self, new_count: impl Fn(u32) -> u32) {
+        self.confirmed = new_count(self.confirmed);
+        for (number, mark) in self.marks.iter_mut().enumerate() {
+            if new_count(mark.chunks) != mark.chunks {
+                mark.chunks = new_count(mark.chunks);
+                self.sent.marks = self.sent.marks.min(number);
+            }
+        }
+    }
+
+    /// The next page writes the chunks from this one on again.
+    fn note_change_from(&mut self, first: usize) {
+        for index in first..self.chunks.len() {
+            let Chunk { source, text, .. } = self.chunks[index].clone();
+            self.chunks[index] = Chunk::behind(self.hash_before(index), source, text);
         }
         self.count_chunks();
         self.sent.chunks = self.sent.chunks.min(first);
@@ -290,18 +377,5 @@ impl Writer {
             marks: self.marks[self.sent.marks..].to_vec(),
             passages: rows.map(passage).collect(),
         }
-    }
-}
-
-impl Earlier {
-    /// Returns whether a chunk is a repeat. That is so if its text is known, or if the replay has not reached the mark yet: a text may
-    /// have the time in it.
-    fn take(&mut self, cursor: u64, text: &Bytes, journal: &Journal) -> bool {
-        let Some(texts) = self.texts.get_mut(&cursor) else { return false };
-        let is_before_mark = self.mark.is_suspension || !journal.replay.has_begun(&self.mark.checkpoint);
-        let place = texts.iter().position(|known| known == text);
-        // A changed text stands for the next known one, which must not hide a new chunk later.
-        let place = place.or_else(|| (is_before_mark && journal.is_replaying()).then_some(0));
-        place.and_then(|place| texts.remove(place)).is_some()
     }
 }

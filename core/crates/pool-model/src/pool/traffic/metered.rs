@@ -73,6 +73,7 @@ impl Traffic {
             TimedHold::until(until)
         } else {
             TimedHold {
+                due: self.below(3),
                 kind: if is_of_tenant { self.name("kind", 3) } else { "".into() },
                 budget: self.name("budget", 2),
                 stamp: self.below(3),

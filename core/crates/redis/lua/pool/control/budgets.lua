@@ -15,9 +15,9 @@ local function read_window(stored, latest)
   end
   count, at = read('<Layout.U32>', stored, at)
   for _ = 1, count do
-    local part, kind, fence, shares_calls, cost, due, behind = read('<Ticket>', stored, at)
-    if due + <TICKET_GRACE_MS> > now then
-      report(tickets, { part = part, kind = kind, fence = fence, shares_calls = shares_calls, cost = cost, due = due })
+    local part, kind, fence, shares_calls, cost, asks_at, behind = read('<Ticket>', stored, at)
+    if asks_at + <TICKET_GRACE_MS> > now then
+      report(tickets, { part = part, kind = kind, fence = fence, shares_calls = shares_calls, cost = cost, asks_at = asks_at })
     end
     at = behind
   end
@@ -48,8 +48,8 @@ local function save_meter(meter)
   end
   report(encoded, pack('<Layout.U32>', #meter.tickets))
   for _, ticket in ipairs(meter.tickets) do
-    report(encoded, pack('<Ticket>', ticket.part, #ticket.kind, ticket.kind, ticket.fence, ticket.shares_calls, ticket.cost, ticket.due))
-    expiry = max(expiry, ticket.due + <TICKET_GRACE_MS>)
+    report(encoded, pack('<Ticket>', ticket.part, #ticket.kind, ticket.kind, ticket.fence, ticket.shares_calls, ticket.cost, ticket.asks_at))
+    expiry = max(expiry, ticket.asks_at + <TICKET_GRACE_MS>)
   end
   if expiry > meter.deleted_at then set_timer(expiry, '<Timer.Name>' .. meter.key) end
   encoded[1] = pack('<Window>', max(expiry, meter.deleted_at), 0, '', #meter.slots)
@@ -98,16 +98,21 @@ local function pace_of(meter)
   return floor(min(share_of_rate * (meter.period * <PACE_PERCENT> * 10) * max(1, lines), <MAX_PACE_MICROS>))
 end
 
-local function due_hold(meter, ticket, due)
-  local limit = meter.tenant and '<Key.TENANT_LIMIT>' .. meter.tenant or '<Key.KIND_LIMIT>' .. ticket.kind
-  local kind = meter.tenant and ticket.kind or ''
-  local expires = due + max(<MIN_PACED_MS>, min(floor(meter.period / <PACED_SHARE_OF_PERIOD>), <MAX_PACED_MS>))
-  local interval = ticket.shares_calls == 0 and pace_of(meter) or 0
-  return pack('<DueHold>', ticket.part, #limit, limit, #kind, kind, #meter.budget, meter.budget, stamp(), due * 1000, interval, expires)
+local function asks_at(meter, due)
+  local renewal = max(<MIN_RENEWAL_MS>, min(floor(meter.period / <BUDGET_SLOTS>), <MAX_RENEWAL_MS>))
+  return min(due, max(due_of(meter, 0, math.ceil(meter.rate / <IDLE_SHARE_OF_RATE>)), now + renewal))
 end
 
-local function spent(slot, due, is_of_tenant, holds)
-  return '<Reply.Spent>' .. pack('<Spent>', slot, due, is_of_tenant and 1 or 0, #holds) .. concat(holds)
+local function due_hold(meter, ticket, due)
+  local limit = meter.tenant and '<Key.TENANT_LIMIT>' .. meter.tenant or '<Key.KIND_LIMIT>' .. ticket.kind
+  local kind, budget, next = meter.tenant and ticket.kind or '', meter.budget, asks_at(meter, due)
+  local expires = next + max(<MIN_PACED_MS>, min(floor(meter.period / <PACED_SHARE_OF_PERIOD>), <MAX_PACED_MS>))
+  local interval = ticket.shares_calls == 0 and pace_of(meter) or 0
+  return pack('<DueHold>', ticket.part, #limit, limit, #kind, kind, #budget, budget, stamp(), next * 1000, interval, expires, due)
+end
+
+local function spent(slot, holds)
+  return '<Reply.Spent>' .. pack('<Spent>', slot, 0, 0, 0, #holds) .. concat(holds)
 end
 
 commands[<Command.Budget>] = function(command)
@@ -116,26 +121,27 @@ commands[<Command.Budget>] = function(command)
   return '<Reply.Done>'
 end
 
-local function refuse_spend(meter, ticket)
+local function refuse_spend(meter, ticket, due)
+  ticket.asks_at = asks_at(meter, due)
   local place = place_of(meter, ticket)
   if place < <MAX_BUDGET_TICKETS> then meter.tickets[place + 1] = ticket end
-  local held = due_hold(meter, ticket, ticket.fence == 0 and ticket.due or due_of(meter, #meter.tickets, 0))
+  local held = due_hold(meter, ticket, ticket.fence == 0 and due or due_of(meter, #meter.tickets, 0))
   save_meter(meter)
-  return spent(0, ticket.due, meter.tenant, { held })
+  return '<Reply.Spent>' .. pack('<Spent>', 0, due, ticket.asks_at, meter.tenant and 1 or 0, 1) .. held
 end
 
 commands[<Command.Spend>] = function(command)
   local token, budget, tenant, cost, part, kind, fence, shares_calls = read('<Arguments.Spend>', command, <Offset.BEHIND_TAG>)
   local slot = record('<Layout.U64>', get('<Key.TOKEN>' .. token))
-  if slot then return spent(slot, 0, false, {}) end
+  if slot then return spent(slot, {}) end
   local rate, tenant_rate, period = record('<Rates>', get('<Key.BUDGET>' .. budget))
   if not rate then return '<Reply.NotFound>' end
   if cost > min(rate, tenant_rate) then return '<Reply.Limited>' .. blob('') end
   local meters = meters_of(budget, tenant, rate, tenant_rate, period)
   local ticket = { part = part, kind = kind, fence = fence, shares_calls = shares_calls, cost = cost }
   for _, meter in ipairs(meters) do
-    ticket.due = due_of(meter, place_of(meter, ticket), cost)
-    if ticket.due > now then return refuse_spend(meter, ticket) end
+    local due = due_of(meter, place_of(meter, ticket), cost)
+    if due > now then return refuse_spend(meter, ticket, due) end
   end
   for _, meter in ipairs(meters) do
     local place = place_of(meter, ticket)
@@ -144,7 +150,7 @@ commands[<Command.Spend>] = function(command)
     save_meter(meter)
   end
   note_value(token, number(end_of_slot(period)))
-  return spent(end_of_slot(period), 0, false, {})
+  return spent(end_of_slot(period), {})
 end
 
 local function correct_slot(meter, ends, estimate, cost)
@@ -160,18 +166,18 @@ end
 commands[<Command.Settle>] = function(command)
   local token, budget, tenant, ends, estimate, cost = read('<Arguments.Settle>', command, <Offset.BEHIND_TAG>)
   local holds, rate, tenant_rate, period = {}, record('<Rates>', get('<Key.BUDGET>' .. budget))
-  if not rate or repeated(token) then return spent(0, 0, false, holds) end
+  if not rate or repeated(token) then return spent(0, holds) end
   for _, meter in ipairs(meters_of(budget, tenant, rate, tenant_rate, period)) do
     correct_slot(meter, ends, estimate, cost)
     for at, ticket in ipairs(meter.tickets) do
       local due = ticket.fence == 0 and due_of(meter, at - 1, ticket.cost)
-      if due and due < ticket.due then
-        ticket.due = due
+      if due and due < ticket.asks_at then
+        ticket.asks_at = asks_at(meter, due)
         report(holds, due_hold(meter, ticket, due))
       end
     end
     save_meter(meter)
   end
   note_value(token, '')
-  return spent(0, 0, false, holds)
+  return spent(0, holds)
 end

@@ -1,8 +1,8 @@
 -- The twin of the model's machine/control/holds.rs. An account has `holds` only if there are any.
 
 local function read_hold(bytes, at)
-  local kind, budget, decided, next, interval, expires, behind = read('<TimedHold>', bytes, at)
-  return { kind = kind, budget = budget, stamp = decided, next = next, interval = interval, expires = expires }, behind
+  local kind, budget, decided, next, interval, expires, due, behind = read('<TimedHold>', bytes, at)
+  return { kind = kind, budget = budget, stamp = decided, next = next, interval = interval, expires = expires, due = due }, behind
 end
 
 local function read_holds(row)
@@ -21,7 +21,8 @@ local function save_holds(each, holds)
     return remove(key, UNREAD)
   end
   for _, held in ipairs(holds) do
-    report(encoded, pack('<TimedHold>', #held.kind, held.kind, #held.budget, held.budget, held.stamp, held.next, held.interval, held.expires))
+    local kind, budget = held.kind, held.budget
+    report(encoded, pack('<TimedHold>', #kind, kind, #budget, budget, held.stamp, held.next, held.interval, held.expires, held.due))
   end
   call('HSET', LIMITS, key, concat(encoded))
   insert(key, UNREAD)

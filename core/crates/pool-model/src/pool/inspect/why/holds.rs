@@ -48,7 +48,7 @@ impl LimitStatus {
     pub(super) fn if_held(&self, task: &Task, now: u64, has_capacity: bool) -> Option<Why> {
         let end = |hold: &TimedHold| {
             let is_paced = has_capacity && hold.interval > 0 && hold.expires > now;
-            hold.blocks_until(now).or_else(|| is_paced.then_some(now))
+            hold.blocks_until(now).or_else(|| is_paced.then_some(now)).map(|until| until.max(hold.due))
         };
         let holds = self.holds.iter().filter(|hold| hold.covers(&task.spec.kind));
         let (until, hold) =

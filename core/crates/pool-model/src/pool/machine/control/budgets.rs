@@ -72,17 +72,18 @@ impl Machine<'_> {
     }
 
     fn refuse_spend(&mut self, mut meter: Meter, Spend { spender, cost, .. }: &Spend, due: u64) -> Reply {
-        meter.window.queue(Ticket { spender: spender.clone(), cost: *cost, due });
+        let asks_at = meter.asks_at(due, self.now);
+        meter.window.queue(Ticket { spender: spender.clone(), cost: *cost, asks_at });
         // New tasks would only join the handlers that wait, so they stay queued until all tickets are served.
         let held_until = if spender.fence == 0 {
             due
         } else {
             meter.window.due(meter.rate, meter.window.tickets.len(), 0, self.now)
         };
-        let holds = vec![meter.hold(spender, held_until, self.stamp())];
+        let holds = vec![meter.hold(spender, held_until, self.now, self.stamp())];
         let is_of_tenant = meter.tenant.is_some();
         self.save_meter(meter);
-        Reply::Spent(Spent { slot: 0, due, is_of_tenant, holds })
+        Reply::Spent(Spent { slot: 0, due, asks_at, is_of_tenant, holds })
     }
 
     pub(crate) fn settle_spend(&mut self, settle: &Settle) -> Reply {
@@ -113,14 +114,14 @@ impl Machine<'_> {
     fn bring_tickets_forward(&mut self, meter: &mut Meter) -> Vec<DueHold> {
         let mut holds = Vec::new();
         for place in 0..meter.window.tickets.len() {
-            let Ticket { spender, cost, due: told } = meter.window.tickets[place].clone();
+            let Ticket { spender, cost, asks_at: told } = meter.window.tickets[place].clone();
             if spender.fence != 0 {
                 continue;
             }
             let due = meter.window.due(meter.rate, place, cost, self.now);
             if due < told {
-                meter.window.tickets[place].due = due;
-                holds.push(meter.hold(&spender, due, self.stamp()));
+                meter.window.tickets[place].asks_at = meter.asks_at(due, self.now);
+                holds.push(meter.hold(&spender, due, self.now, self.stamp()));
             }
         }
         holds

@@ -1,7 +1,8 @@
 //! Which starts count for a rate.
 //!
 //! Rates follow the generic cell rate algorithm (ITU-T I.371): only the time of the next even start is stored.
-//! A start counts if a handler sees it, unless it is a waking of a declared workflow. A waking is known by its rank, which is that of
+//! A start counts if a handler sees it, unless a budget or a hold sends it back, or it is a waking of a declared workflow.
+//! A waking is known by its rank, which is that of
 //! the workflow's first start. So a start after `again`, a postponement or a failure counts.
 
 use crate::pool::checkpoint::WORKFLOW;
@@ -54,6 +55,11 @@ impl Machine<'_> {
     /// Takes back the start of a running task that no handler has seen. A workflow keeps its count, and comes back as a waking.
     pub(crate) fn undo_start(&mut self, task: &mut Task) {
         task.head.starts = task.head.starts.saturating_sub(1);
+        self.uncount_start(task);
+    }
+
+    /// Gives the start of a running task back to its rates.
+    pub(crate) fn uncount_start(&mut self, task: &Task) {
         if self.resumes_workflow(task) {
             return;
         }
