@@ -658,8 +658,8 @@ func (m *Multistore[T]) Decode(entry StoreEntry) (T, error) {
 //     waiting. Default: 0, or for the child of a durable function that of its parent.
 //   - [Delay]: how long to wait before it may start. Default: no delay.
 //   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
-//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
-//     handler: see TimeLimit. Default: no limit.
+//   - [Expires]: after this time the task becomes a dead letter if it has not started, and is not retried. It does not stop
+//     a running handler: see TimeLimit. Default: no limit.
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
@@ -674,7 +674,7 @@ func (m *Multistore[T]) Decode(entry StoreEntry) (T, error) {
 //     the payload and the options, and the wait begins again. Default: it does not wait.
 //   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
 //   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
-//     Default: it is given up, and they continue.
+//     Default: it becomes a dead letter, and they continue.
 //   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
 //   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
 //     not served in order. Default: it fails at once.
@@ -720,8 +720,8 @@ func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options .
 //     waiting. Default: 0, or for the child of a durable function that of its parent.
 //   - [Delay]: how long to wait before it may start. Default: no delay.
 //   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
-//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
-//     handler: see TimeLimit. Default: no limit.
+//   - [Expires]: after this time the task becomes a dead letter if it has not started, and is not retried. It does not stop
+//     a running handler: see TimeLimit. Default: no limit.
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
@@ -736,7 +736,7 @@ func (p *Pool[T]) Enqueue(ctx context.Context, kind string, payload T, options .
 //     the payload and the options, and the wait begins again. Default: it does not wait.
 //   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
 //   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
-//     Default: it is given up, and they continue.
+//     Default: it becomes a dead letter, and they continue.
 //   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
 //   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
 //     not served in order. Default: it fails at once.
@@ -781,8 +781,8 @@ func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, op
 //     waiting. Default: 0, or for the child of a durable function that of its parent.
 //   - [Delay]: how long to wait before it may start. Default: no delay.
 //   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
-//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
-//     handler: see TimeLimit. Default: no limit.
+//   - [Expires]: after this time the task becomes a dead letter if it has not started, and is not retried. It does not stop
+//     a running handler: see TimeLimit. Default: no limit.
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
@@ -797,7 +797,7 @@ func (p *Pool[T]) EnqueueMany(ctx context.Context, kind string, payloads []T, op
 //     the payload and the options, and the wait begins again. Default: it does not wait.
 //   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
 //   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
-//     Default: it is given up, and they continue.
+//     Default: it becomes a dead letter, and they continue.
 //   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
 //   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
 //     not served in order. Default: it fails at once.
@@ -841,8 +841,8 @@ func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, t
 //     waiting. Default: 0, or for the child of a durable function that of its parent.
 //   - [Delay]: how long to wait before it may start. Default: no delay.
 //   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
-//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
-//     handler: see TimeLimit. Default: no limit.
+//   - [Expires]: after this time the task becomes a dead letter if it has not started, and is not retried. It does not stop
+//     a running handler: see TimeLimit. Default: no limit.
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
@@ -857,7 +857,7 @@ func (p *Pool[T]) EnqueueBatch(ctx context.Context, kind string, payloads []T, t
 //     the payload and the options, and the wait begins again. Default: it does not wait.
 //   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
 //   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
-//     Default: it is given up, and they continue.
+//     Default: it becomes a dead letter, and they continue.
 //   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
 //   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
 //     not served in order. Default: it fails at once.
@@ -1048,8 +1048,8 @@ func (p *Pool[T]) Stop(ctx context.Context, key string, options ...TenantOption)
 //     waiting. Default: 0, or for the child of a durable function that of its parent.
 //   - [Delay]: how long to wait before it may start. Default: no delay.
 //   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
-//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
-//     handler: see TimeLimit. Default: no limit.
+//   - [Expires]: after this time the task becomes a dead letter if it has not started, and is not retried. It does not stop
+//     a running handler: see TimeLimit. Default: no limit.
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
@@ -1064,7 +1064,7 @@ func (p *Pool[T]) Stop(ctx context.Context, key string, options ...TenantOption)
 //     the payload and the options, and the wait begins again. Default: it does not wait.
 //   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
 //   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
-//     Default: it is given up, and they continue.
+//     Default: it becomes a dead letter, and they continue.
 //   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
 //   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
 //     not served in order. Default: it fails at once.
@@ -1252,8 +1252,8 @@ func (p *Pool[T]) Shutdown(ctx context.Context) error {
 //     waiting. Default: 0, or for the child of a durable function that of its parent.
 //   - [Delay]: how long to wait before it may start. Default: no delay.
 //   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
-//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
-//     handler: see TimeLimit. Default: no limit.
+//   - [Expires]: after this time the task becomes a dead letter if it has not started, and is not retried. It does not stop
+//     a running handler: see TimeLimit. Default: no limit.
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
@@ -1268,7 +1268,7 @@ func (p *Pool[T]) Shutdown(ctx context.Context) error {
 //     the payload and the options, and the wait begins again. Default: it does not wait.
 //   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
 //   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
-//     Default: it is given up, and they continue.
+//     Default: it becomes a dead letter, and they continue.
 //   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
 //   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
 //     not served in order. Default: it fails at once.
@@ -1315,7 +1315,7 @@ func (p *Pool[T]) Resident(ctx context.Context, key string, options ...TenantOpt
 	return do(ctx, p.handle, "pool.resident", p.readTask, key, named(options))
 }
 
-// Tasks returns the tasks in a state, at most Max; for example those that were given up (Dead).
+// Tasks returns the tasks in a state, at most Max; for example the dead letters (Dead).
 //
 // Errors: [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Consistency: each task as it was at some moment of the search.
@@ -1628,8 +1628,8 @@ func (p *Pool[T]) Budgets(ctx context.Context) ([]BudgetInfo, error) {
 //     waiting. Default: 0, or for the child of a durable function that of its parent.
 //   - [Delay]: how long to wait before it may start. Default: no delay.
 //   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
-//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
-//     handler: see TimeLimit. Default: no limit.
+//   - [Expires]: after this time the task becomes a dead letter if it has not started, and is not retried. It does not stop
+//     a running handler: see TimeLimit. Default: no limit.
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
@@ -1644,7 +1644,7 @@ func (p *Pool[T]) Budgets(ctx context.Context) ([]BudgetInfo, error) {
 //     the payload and the options, and the wait begins again. Default: it does not wait.
 //   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
 //   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
-//     Default: it is given up, and they continue.
+//     Default: it becomes a dead letter, and they continue.
 //   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
 //   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
 //     not served in order. Default: it fails at once.
@@ -1677,10 +1677,10 @@ func (p *Pool[T]) EnqueueAndNotify(ctx context.Context, kind string, payload T, 
 
 // CheckReplays replays each unfinished workflow that has run before, and returns those that diverge; their Error says
 // how. Open the client with "memory://?replay=check", import an export of real tasks, and start a worker with the new
-// code. No step runs there. Tasks of kinds without a worker are left out.
+// code. No step runs there. It first removes the pauses and limits of that copy. Tasks without a worker are left out,
+// with a warning.
 //
-// Errors: [ErrInvalid] on any other URL, and without a worker; [ErrTimeout] if a task does not start, as under a pause;
-// [ErrClosed].
+// Errors: [ErrInvalid] on any other URL, and without a worker; [ErrTimeout] if a task does not start; [ErrClosed].
 // Cost: one run of each task, and three seconds more if it diverges.
 func (p *Pool[T]) CheckReplays(ctx context.Context) ([]TaskInfo, error) {
 	return do(ctx, p.handle, "pool.check_replays", all(readTaskInfo))
@@ -1715,15 +1715,15 @@ func (t *Task[T]) NextProgress(ctx context.Context, seen string) (string, error)
 // ReportReady, or has ended without a failure.
 //
 // Errors: [ErrConflict], with the error of the handler, if that has failed before. The resident is retried all the
-// same, until it is stopped. [ErrConflict] also if it was cancelled or given up; [ErrTimeout] if it is not ready yet;
-// [ErrInvalid] for a task that is no resident.
+// same, until it is stopped. [ErrConflict] also if it was cancelled or is a dead letter; [ErrTimeout] if it is not
+// ready yet; [ErrInvalid] for a task that is no resident.
 // Consistency: it stays ready when it moves or is retried.
 // Cost: it polls, at first after 2 ms and at last four times a second.
 func (t *Task[T]) WaitReady(ctx context.Context, within time.Duration) error {
 	return tell(ctx, t.handle, "task.wait_ready", within)
 }
 
-// Payload returns its payload, for example to export or correct a task that was given up.
+// Payload returns its payload, for example to export or correct a dead letter.
 //
 // Errors: [ErrNotFound] if it is done, and its record is not kept: see KeepRecordBytes.
 func (t *Task[T]) Payload(ctx context.Context) (T, error) {
@@ -1736,8 +1736,8 @@ func (t *Task[T]) Payload(ctx context.Context) (T, error) {
 
 // Result waits until it has ended, and returns what its handler returned.
 //
-// Errors: [ErrConflict] if it was given up or cancelled, with the reason; [ErrTimeout] if the time to wait is over: the
-// task goes on.
+// Errors: [ErrConflict] if it is a dead letter or was cancelled, with the reason; [ErrTimeout] if the time to wait is
+// over: the task goes on.
 // Cost: a round trip, another when it has ended, and some while it runs, in case a message was lost: about 60 in the
 // first hour.
 func (t *Task[T]) Result(ctx context.Context) (T, error) {
@@ -1851,7 +1851,7 @@ func (t *Task[T]) Output(ctx context.Context) ([]OutputItem, error) {
 // no item once the task is done and all is read.
 //
 // Errors: [ErrInvalid] for a text that is no cursor; [ErrTimeout] if the time to wait is over; after the last output,
-// [ErrConflict] if the task was given up or cancelled.
+// [ErrConflict] if the task is a dead letter or was cancelled.
 // Consistency: a reader that obeys each discard ends with the output of the tries that count, from any cursor.
 // Cost: two round trips.
 func (t *Task[T]) NextOutput(ctx context.Context, after string, options OutputOptions) ([]OutputItem, error) {
@@ -3137,8 +3137,8 @@ func (j *Job[T]) Log(ctx context.Context, text string) error {
 //     waiting. Default: 0, or for the child of a durable function that of its parent.
 //   - [Delay]: how long to wait before it may start. Default: no delay.
 //   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
-//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
-//     handler: see TimeLimit. Default: no limit.
+//   - [Expires]: after this time the task becomes a dead letter if it has not started, and is not retried. It does not stop
+//     a running handler: see TimeLimit. Default: no limit.
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
@@ -3153,7 +3153,7 @@ func (j *Job[T]) Log(ctx context.Context, text string) error {
 //     the payload and the options, and the wait begins again. Default: it does not wait.
 //   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
 //   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
-//     Default: it is given up, and they continue.
+//     Default: it becomes a dead letter, and they continue.
 //   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
 //   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
 //     not served in order. Default: it fails at once.
@@ -3276,7 +3276,7 @@ func (j *Job[T]) Kept() (T, error) {
 	return j.of("job.kept").Decode(reply)
 }
 
-// GiveUp gives the task up for this reason when the handler returns or fails: it is not retried.
+// GiveUp makes the task a dead letter with this reason when the handler returns or fails: it is not retried.
 func (j *Job[T]) GiveUp(reason string) error {
 	return tell(context.Background(), j.handle, "job.give_up", reason)
 }
@@ -3349,8 +3349,8 @@ func (j *Job[T]) First(ctx context.Context, name string, among []string, options
 //     waiting. Default: 0, or for the child of a durable function that of its parent.
 //   - [Delay]: how long to wait before it may start. Default: no delay.
 //   - [NotBefore]: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
-//   - [Expires]: after this time the task is given up if it still waits, and is not retried. It does not stop a running
-//     handler: see TimeLimit. Default: no limit.
+//   - [Expires]: after this time the task becomes a dead letter if it has not started, and is not retried. It does not stop
+//     a running handler: see TimeLimit. Default: no limit.
 //   - [TimeLimit]: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the
 //     handler returns, it still counts for concurrency, key and limits. Default: as its kind says, or no limit.
 //   - [Retries]: how often it is retried after a failure. Default: as its kind says, or 5.
@@ -3365,7 +3365,7 @@ func (j *Job[T]) First(ctx context.Context, name string, among []string, options
 //     the payload and the options, and the wait begins again. Default: it does not wait.
 //   - [DebounceMax]: how long Debounce may delay it in all. Default: no limit.
 //   - [Park]: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
-//     Default: it is given up, and they continue.
+//     Default: it becomes a dead letter, and they continue.
 //   - [AtVersion]: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.
 //   - [WaitForRoom]: how long the call waits if a limit of Waiting tasks is reached, before it fails. Callers that wait are
 //     not served in order. Default: it fails at once.

@@ -1071,8 +1071,8 @@ func Delay(d time.Duration) Place { return option{"delay", d} }
 // NotBefore: the earliest time at which it may start. With a Delay, the later of both counts. Default: now.
 func NotBefore(t time.Time) TaskOption { return option{"not_before", t.UnixMilli()} }
 
-// Expires: after this time the task is given up if it still waits, and is not retried. It does not stop a running
-// handler: see TimeLimit. Default: no limit.
+// Expires: after this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a
+// running handler: see TimeLimit. Default: no limit.
 func Expires(d time.Duration) TaskOption { return option{"expires", d} }
 
 // TimeLimit: how long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler
@@ -1105,7 +1105,7 @@ func Debounce(d time.Duration) TaskOption { return option{"debounce", d} }
 func DebounceMax(d time.Duration) TaskOption { return option{"debounce_max", d} }
 
 // Park: it is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
-// Default: it is given up, and they continue.
+// Default: it becomes a dead letter, and they continue.
 func Park() TaskOption { return option{"park", true} }
 
 // AtVersion: the version of its payload. It waits for a worker that runs this version: see Versions. Default: 0.

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "264c1201fd793b9d"
+var schema = "60d6bf5e4656ec35"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -1200,12 +1200,12 @@ type LimitInfo struct {
 	Share int
 	// Paused: whether nothing may start.
 	Paused bool
-	// HeldUntil: until when a handler has put it on hold.
-	HeldUntil time.Time
 	// RunningNow: how many running tasks it counts now.
 	RunningNow uint64
 	// WaitingNow: how many waiting tasks it counts now.
 	WaitingNow uint64
+	// HeldUntil: until when a handler has put it on hold.
+	HeldUntil time.Time
 }
 
 func readLimitInfo(a *answer) (r LimitInfo) {
@@ -1222,9 +1222,9 @@ func readLimitInfo(a *answer) (r LimitInfo) {
 	r.Burst = optionalInt(a)
 	r.Share = int(a.u64())
 	r.Paused = a.flag()
-	r.HeldUntil = a.time()
 	r.RunningNow = a.u64()
 	r.WaitingNow = a.u64()
+	r.HeldUntil = a.time()
 	return r
 }
 
@@ -2118,7 +2118,7 @@ type TaskInfo struct {
 	Failures int
 	// Crashes: how often its worker died while it ran; for a resident, since it handled messages last.
 	Crashes int
-	// Error: why it was given up, or cannot start because a task before it is dead; otherwise the error of its last
+	// Error: why it is a dead letter, or cannot start because a task before it is dead; otherwise the error of its last
 	// failure.
 	Error string
 	// Progress: the progress that its handler has reported.

@@ -4919,9 +4919,9 @@ impl From<api::LimitInfo> for Plain {
             of.burst.into(),
             of.share.into(),
             of.paused.into(),
-            of.held_until.into(),
             of.running_now.into(),
             of.waiting_now.into(),
+            of.held_until.into(),
         ])
     }
 }

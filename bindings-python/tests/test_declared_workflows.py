@@ -226,6 +226,9 @@ def test_new_code_is_checked_on_exported_tasks_without_effects(tmp_path):
             for task in tasks:
                 await reaches(task, "waiting")
         await tasks[2].signal("packed", True)
+        await pool.pause(kind="order")
+        await pool.limit_queue(waiting=5)
+        await pool.limit_kind("order", rate=1, period=3600.0)
         await client.export_scope("orders", tmp_path / "orders.ponos")
         return tasks[0].id
 
@@ -243,3 +246,85 @@ def test_new_code_is_checked_on_exported_tasks_without_effects(tmp_path):
     assert diverged.id == edited
     assert '"charge v2"' in diverged.error
     assert effects == [1, 1, 1]
+
+
+@pytest.mark.tier("ci")
+def test_a_diverged_workflow_rests_although_no_task_of_its_pool_has_ever_waited():
+    def code(step):
+        async def order(job):
+            await job.once(step, lambda: None)
+            job.postpone(600.0)
+
+        return {"order": order}
+
+    async def story(client, pool):
+        async with pool.work(code("charge"), defaults=WORKFLOW):
+            task = await pool.enqueue("order", None)
+            await reaches(task, "delayed")
+        async with pool.work(code("charge v2"), defaults=WORKFLOW) as worker:
+            await pool.resume_where(state="delayed")
+            await reaches(task, "diverged")
+            while worker.running:
+                await asyncio.sleep(0.01)
+            assert (await task.info()).starts == 2
+
+    run(story)
+
+
+def test_is_new_is_false_before_the_step_at_which_a_retried_task_has_failed():
+    def refuse():
+        raise DeclinedError("timeout")
+
+    async def old(job):
+        await job.once("reserve", lambda: None)
+        await job.once("charge", refuse)
+
+    async def new(job):
+        await job.once("reserve", lambda: None)
+        before = await job.is_new("cents")
+        await job.once("charge", lambda: None)
+        return [before, await job.is_new("receipt")]
+
+    async def story(client, pool):
+        async with pool.work({"order": old}, defaults=WORKFLOW):
+            task = await pool.enqueue("order", None)
+            await reaches(task, "dead")
+        async with pool.work({"order": new}, defaults=WORKFLOW):
+            await task.resume()
+            return await task.result()
+
+    assert run(story) == [False, True]
+
+
+def test_a_rename_behind_the_token_of_its_step_is_refused():
+    async def order(job):
+        job.token_of("charge card")
+        with pytest.raises(ponos.InvalidError, match="take its token"):
+            job.rename("charge", "charge card")
+
+    async def story(client, pool):
+        async with pool.work({"order": order}, defaults=WORKFLOW):
+            await (await pool.enqueue("order", None)).result()
+
+    run(story)
+
+
+def test_a_retried_workflow_does_not_take_a_task_that_has_reused_the_id_of_its_child():
+    async def report(job):
+        if job.payload == "ann":
+            raise DeclinedError("down")
+        return job.payload
+
+    async def order(job):
+        return await job.call("report", "report", "ann", task_id="report", retries=0)
+
+    async def story(client, pool):
+        async with pool.work({"order": order, "report": report}, defaults=WORKFLOW):
+            task = await pool.enqueue("order", None)
+            await reaches(task, "dead")
+            await (await pool.enqueue("report", "bob", task_id="report", reuse_id=True)).result()
+            with pytest.raises(ponos.ConflictError):
+                await task.resume()
+                await task.result()
+
+    run(story)

@@ -56,7 +56,7 @@ async fn examine(
     let (summary, problems) = match read {
         Ok(read) => read,
         Err(error) if error.is_of_part() => {
-            let remedy = "bring its shard back; the other parts go on meanwhile";
+            let remedy = "bring its shard back; if that has lost its data, restore it or start a program that opens this. The other parts go on meanwhile";
             let problem = Problem::new(Severity::Critical, "part_missing", explain(&error), remedy);
             (json!({ "error": explain(&error) }), vec![problem])
         }

@@ -66,7 +66,7 @@ pub struct TaskOptions {
     pub delay: Option<Delay>,
     /// The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
     pub not_before: Option<Timestamp>,
-    /// After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`.
+    /// After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a running handler: see `time_limit`.
     /// Default: no limit.
     pub expires: Option<Duration>,
     /// How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still
@@ -89,7 +89,7 @@ pub struct TaskOptions {
     pub debounce: Option<Duration>,
     /// How long `debounce` may delay it in all. Default: no limit.
     pub debounce_max: Option<Duration>,
-    /// It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and
+    /// It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it becomes a dead letter, and
     /// they continue.
     pub park: bool,
     /// The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
@@ -703,7 +703,7 @@ impl Pool {
         self.of(options).resident(&key).await.map(Task)
     }
 
-    /// Returns the tasks in a state, at most `max`; for example those that were given up (`dead`).
+    /// Returns the tasks in a state, at most `max`; for example the dead letters (`dead`).
     ///
     /// *Errors*: `Closed`, `Timeout`, `Unavailable`. *Consistency*: each task as it was at some moment of the
     /// search. *Cost*: a few round trips for some hundreds, however many other tasks there are.

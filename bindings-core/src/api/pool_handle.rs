@@ -56,14 +56,14 @@ impl Task {
     /// called `report_ready`, or has ended without a failure.
     ///
     /// *Errors*: `Conflict`, with the error of the handler, if that has failed before. The resident is retried
-    /// all the same, until it is stopped. `Conflict` also if it was cancelled or given up; `Timeout` if it is not
+    /// all the same, until it is stopped. `Conflict` also if it was cancelled or is a dead letter; `Timeout` if it is not
     /// ready yet; `Invalid` for a task that is no resident. *Consistency*: it stays ready when it moves or is
     /// retried. *Cost*: it polls, at first after 2 ms and at last four times a second.
     pub async fn wait_ready(self, within: Duration) -> Result<()> {
         self.0.wait_ready(within).await
     }
 
-    /// Returns its payload, for example to export or correct a task that was given up.
+    /// Returns its payload, for example to export or correct a dead letter.
     ///
     /// *Errors*: `NotFound` if it is done, and its record is not kept: see `keep_record_bytes`.
     pub async fn payload(self) -> Result<Value> {
@@ -72,7 +72,7 @@ impl Task {
 
     /// Waits until it has ended, and returns what its handler returned.
     ///
-    /// *Errors*: `Conflict` if it was given up or cancelled, with the reason; `Timeout` if the time to wait is over: the task goes on.
+    /// *Errors*: `Conflict` if it is a dead letter or was cancelled, with the reason; `Timeout` if the time to wait is over: the task goes on.
     /// *Cost*: a round trip, another when it has ended, and some while it runs, in case a message was lost: about 60 in the first hour.
     #[cfg_attr(apigen, from_handler)]
     pub async fn result(self, options: ResultOptions) -> Result<Option<Value>> {
@@ -94,7 +94,7 @@ impl Task {
         self.0.cancel().await
     }
 
-    /// Starts it again after it was given up, parked or cancelled, with all its retries. With a failing step, or to forget
+    /// Retries a dead letter, or a parked or cancelled task, with all its retries. With a failing step, or to forget
     /// checkpoints, it may also be "waiting".
     ///
     /// Only what has failed runs again, down through its children. Then parents that have failed with it go on too. An error stays if the

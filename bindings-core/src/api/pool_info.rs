@@ -55,7 +55,7 @@ pub struct TaskInfo {
     pub failures: usize,
     /// How often its worker died while it ran; for a resident, since it handled messages last.
     pub crashes: usize,
-    /// Why it was given up, or cannot start because a task before it is dead; otherwise the error of its last failure.
+    /// Why it is a dead letter, or cannot start because a task before it is dead; otherwise the error of its last failure.
     pub error: Option<String>,
     /// The progress that its handler has reported.
     pub progress: String,

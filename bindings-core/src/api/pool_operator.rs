@@ -141,12 +141,12 @@ pub struct LimitInfo {
     pub share: usize,
     /// Whether nothing may start.
     pub paused: bool,
-    /// Until when a handler has put it on hold.
-    pub held_until: Option<Deadline>,
     /// How many running tasks it counts now.
     pub running_now: u64,
     /// How many waiting tasks it counts now.
     pub waiting_now: u64,
+    /// Until when a handler has put it on hold.
+    pub held_until: Option<Deadline>,
 }
 
 impl Pool {

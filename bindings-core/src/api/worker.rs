@@ -289,7 +289,7 @@ impl Job {
 ///
 /// If the task is not done when the handler returns, call `give_up`, `decline`, `postpone` or `leave_open` before.
 impl Job {
-    /// Gives the task up for this reason when the handler returns or fails: it is not retried.
+    /// Makes the task a dead letter with this reason when the handler returns or fails: it is not retried.
     pub fn give_up(&self, reason: String) -> Result<()> {
         let end = Done::GiveUp(reason);
         self.0.job().iter().for_each(|job| job.end_if_workflow(&end));
@@ -313,7 +313,7 @@ impl Job {
         Ok(self.0.job()?.failure_of_return(result_bytes))
     }
 
-    /// Whether the task is given up if this attempt fails.
+    /// Whether the task becomes a dead letter if this attempt fails.
     #[doc(hidden)]
     pub fn is_last_attempt(&self) -> Result<bool> {
         Ok(self.0.job()?.is_last_attempt())

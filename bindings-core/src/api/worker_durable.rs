@@ -120,7 +120,7 @@ impl Job {
     /// Waits until the child that `start` has added under this name has ended, and returns its result. Meanwhile the task is suspended,
     /// as in `sleep`.
     ///
-    /// *Errors*: `Conflict` if the child was given up, cancelled or deleted; `Timeout` if the `timeout` is over first: the child goes on, and
+    /// *Errors*: `Conflict` if the child is a dead letter, or was cancelled or deleted; `Timeout` if the `timeout` is over first: the child goes on, and
     /// can be joined again. Each run gets the same error. *Cost*: one round trip, and two more with a time-out; none if it is stored.
     #[cfg_attr(apigen, from_handler, suspends, by_hand = "go")]
     pub async fn join(self, name: String, options: SignalOptions) -> Result<Option<Value>> {

@@ -145,7 +145,7 @@ impl Task {
     /// done and all is read.
     ///
     /// *Errors*: `Invalid` for a text that is no cursor; `Timeout` if the time to wait is over; after the last output, `Conflict` if the
-    /// task was given up or cancelled.
+    /// task is a dead letter or was cancelled.
     /// *Consistency*: a reader that obeys each discard ends with the output of the tries that count, from any cursor. *Cost*: two round trips.
     #[cfg_attr(apigen, basis_of = "watch_output")]
     pub async fn next_output(self, after: String, options: OutputOptions) -> Result<Vec<OutputItem>> {

@@ -218,10 +218,10 @@ impl Pool {
 /// # Writes
 impl Pool {
     /// Replays each unfinished workflow that has run before, and returns those that diverge; their `error` says how. Open the client with
-    /// "memory://?replay=check", import an export of real tasks, and start a worker with the new code. No step runs there. Tasks of kinds
-    /// without a worker are left out.
+    /// "memory://?replay=check", import an export of real tasks, and start a worker with the new code. No step runs there. It first
+    /// removes the pauses and limits of that copy. Tasks without a worker are left out, with a warning.
     ///
-    /// *Errors*: `Invalid` on any other URL, and without a worker; `Timeout` if a task does not start, as under a pause; `Closed`.
+    /// *Errors*: `Invalid` on any other URL, and without a worker; `Timeout` if a task does not start; `Closed`.
     /// *Cost*: one run of each task, and three seconds more if it diverges.
     pub async fn check_replays(self) -> Result<Vec<TaskInfo>> {
         let diverged = self.0.check_replays().await?;

@@ -1768,8 +1768,8 @@ public class Pool<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -1788,7 +1788,7 @@ public class Pool<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -1891,8 +1891,8 @@ public class Pool<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -1911,7 +1911,7 @@ public class Pool<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -2021,8 +2021,8 @@ public class Pool<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -2041,7 +2041,7 @@ public class Pool<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -2150,8 +2150,8 @@ public class Pool<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -2170,7 +2170,7 @@ public class Pool<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -2275,8 +2275,8 @@ public class Pool<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -2295,7 +2295,7 @@ public class Pool<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -2684,8 +2684,8 @@ public class Pool<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -2704,7 +2704,7 @@ public class Pool<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -3112,8 +3112,8 @@ public class Pool<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -3132,7 +3132,7 @@ public class Pool<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -3236,8 +3236,8 @@ public class Pool<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -3256,7 +3256,7 @@ public class Pool<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -3384,7 +3384,7 @@ public class Pool<T : Any> internal constructor(
     }
 
     /**
-     * Returns the tasks in a state, at most `max`; for example those that were given up (`dead`).
+     * Returns the tasks in a state, at most `max`; for example the dead letters (`dead`).
      *
      * Errors: [PonosException.Closed], [PonosException.Timeout], [PonosException.Unavailable].
      *
@@ -3605,8 +3605,8 @@ public class Pool<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -3625,7 +3625,7 @@ public class Pool<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -4311,8 +4311,8 @@ public class Pool<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -4331,7 +4331,7 @@ public class Pool<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -4436,8 +4436,8 @@ public class Pool<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -4456,7 +4456,7 @@ public class Pool<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -4551,10 +4551,11 @@ public class Pool<T : Any> internal constructor(
     /**
      * Replays each unfinished workflow that has run before, and returns those that diverge; their `error`
      * says how. Open the client with "memory://?replay=check", import an export of real tasks, and start a
-     * worker with the new code. No step runs there. Tasks of kinds without a worker are left out.
+     * worker with the new code. No step runs there. It first removes the pauses and limits of that copy.
+     * Tasks without a worker are left out, with a warning.
      *
      * Errors: [PonosException.Invalid] on any other URL, and without a worker; [PonosException.Timeout] if
-     * a task does not start, as under a pause; [PonosException.Closed].
+     * a task does not start; [PonosException.Closed].
      *
      * Cost: one run of each task, and three seconds more if it diverges.
      */
@@ -4631,8 +4632,8 @@ public class Task<T : Any> internal constructor(
      *
      * Errors: [PonosException.Conflict], with the error of the handler, if that has failed before. The
      * resident is retried all the same, until it is stopped. [PonosException.Conflict] also if it was
-     * cancelled or given up; [PonosException.Timeout] if it is not ready yet; [PonosException.Invalid] for
-     * a task that is no resident.
+     * cancelled or is a dead letter; [PonosException.Timeout] if it is not ready yet;
+     * [PonosException.Invalid] for a task that is no resident.
      *
      * Consistency: it stays ready when it moves or is retried.
      *
@@ -4645,7 +4646,7 @@ public class Task<T : Any> internal constructor(
     }
 
     /**
-     * Returns its payload, for example to export or correct a task that was given up.
+     * Returns its payload, for example to export or correct a dead letter.
      *
      * Errors: [PonosException.NotFound] if it is done, and its record is not kept: see `keepRecordBytes`.
      */
@@ -4657,7 +4658,7 @@ public class Task<T : Any> internal constructor(
     /**
      * Waits until it has ended, and returns what its handler returned.
      *
-     * Errors: [PonosException.Conflict] if it was given up or cancelled, with the reason;
+     * Errors: [PonosException.Conflict] if it is a dead letter or was cancelled, with the reason;
      * [PonosException.Timeout] if the time to wait is over: the task goes on.
      *
      * Cost: a round trip, another when it has ended, and some while it runs, in case a message was lost:
@@ -4685,8 +4686,8 @@ public class Task<T : Any> internal constructor(
     }
 
     /**
-     * Starts it again after it was given up, parked or cancelled, with all its retries. With a failing
-     * step, or to forget checkpoints, it may also be "waiting".
+     * Retries a dead letter, or a parked or cancelled task, with all its retries. With a failing step, or
+     * to forget checkpoints, it may also be "waiting".
      *
      * Only what has failed runs again, down through its children. Then parents that have failed with it go
      * on too. An error stays if the handler has begun other steps after it. A cancelled task whose record
@@ -4897,8 +4898,8 @@ public class Task<T : Any> internal constructor(
      * returns no item once the task is done and all is read.
      *
      * Errors: [PonosException.Invalid] for a text that is no cursor; [PonosException.Timeout] if the time
-     * to wait is over; after the last output, [PonosException.Conflict] if the task was given up or
-     * cancelled.
+     * to wait is over; after the last output, [PonosException.Conflict] if the task is a dead letter or
+     * was cancelled.
      *
      * Consistency: a reader that obeys each discard ends with the output of the tries that count, from any
      * cursor.
@@ -7505,8 +7506,8 @@ public class PonosJob<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -7525,7 +7526,7 @@ public class PonosJob<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -7712,7 +7713,7 @@ public class PonosJob<T : Any> internal constructor(
     public val kept: T?
         get() = handle.now("job.kept")?.asValue(codec)
 
-    /** Gives the task up for this reason when the handler returns or fails: it is not retried. */
+    /** Makes the task a dead letter with this reason when the handler returns or fails: it is not retried. */
     public fun giveUp(
         reason: String,
     ) {
@@ -7738,7 +7739,7 @@ public class PonosJob<T : Any> internal constructor(
         return answer?.asText()
     }
 
-    /** Whether the task is given up if this attempt fails. */
+    /** Whether the task becomes a dead letter if this attempt fails. */
     internal fun isLastAttempt(): Boolean {
         val answer = handle.now("job.is_last_attempt")
         return answer.asBoolean()
@@ -7863,8 +7864,8 @@ public class PonosJob<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -7883,7 +7884,7 @@ public class PonosJob<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -7991,8 +7992,8 @@ public class PonosJob<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -8011,7 +8012,7 @@ public class PonosJob<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -8128,8 +8129,8 @@ public class PonosJob<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -8148,7 +8149,7 @@ public class PonosJob<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -8252,8 +8253,8 @@ public class PonosJob<T : Any> internal constructor(
      * @param delay How long to wait before it may start. Default: no delay.
      * @param notBefore The earliest time at which it may start. With a `delay`, the later of both counts.
      * Default: now.
-     * @param expires After this time the task is given up if it still waits, and is not retried. It does
-     * not stop a running handler: see `timeLimit`. Default: no limit.
+     * @param expires After this time the task becomes a dead letter if it has not started, and is not
+     * retried. It does not stop a running handler: see `timeLimit`. Default: no limit.
      * @param timeLimit How long one attempt may run. Then its handler is cancelled, and the attempt has
      * failed. Until the handler returns, it still counts for concurrency, key and limits. Default: as its
      * kind says, or no limit.
@@ -8272,7 +8273,7 @@ public class PonosJob<T : Any> internal constructor(
      * not wait.
      * @param debounceMax How long `debounce` may delay it in all. Default: no limit.
      * @param park It is parked when its retries are used up: later tasks of its key wait until it is
-     * resumed or cancelled. Default: it is given up, and they continue.
+     * resumed or cancelled. Default: it becomes a dead letter, and they continue.
      * @param version The version of its payload. It waits for a worker that runs this version: see
      * `versions`. Default: 0.
      * @param waitForRoom How long the call waits if a limit of `waiting` tasks is reached, before it
@@ -8365,7 +8366,7 @@ public class PonosJob<T : Any> internal constructor(
      * Waits until the child that `start` has added under this name has ended, and returns its result.
      * Meanwhile the task is suspended, as in `sleep`.
      *
-     * Errors: [PonosException.Conflict] if the child was given up, cancelled or deleted;
+     * Errors: [PonosException.Conflict] if the child is a dead letter, or was cancelled or deleted;
      * [PonosException.Timeout] if the `timeout` is over first: the child goes on, and can be joined again.
      * Each run gets the same error.
      *

@@ -876,12 +876,12 @@ public data class LimitInfo internal constructor(
     val share: Int,
     /** Whether nothing may start. */
     val paused: Boolean,
-    /** Until when a handler has put it on hold. */
-    val heldUntil: Instant?,
     /** How many running tasks it counts now. */
     val runningNow: Long,
     /** How many waiting tasks it counts now. */
     val waitingNow: Long,
+    /** Until when a handler has put it on hold. */
+    val heldUntil: Instant?,
 )
 
 internal fun Any?.asLimitInfo(): LimitInfo {
@@ -897,9 +897,9 @@ internal fun Any?.asLimitInfo(): LimitInfo {
         burst = raw[7]?.asCount(),
         share = raw[8].asCount(),
         paused = raw[9].asBoolean(),
-        heldUntil = raw[10]?.asInstant(),
-        runningNow = raw[11].asUnsigned(),
-        waitingNow = raw[12].asUnsigned(),
+        runningNow = raw[10].asUnsigned(),
+        waitingNow = raw[11].asUnsigned(),
+        heldUntil = raw[12]?.asInstant(),
     )
 }
 
@@ -1831,8 +1831,8 @@ public data class TaskInfo internal constructor(
     /** How often its worker died while it ran; for a resident, since it handled messages last. */
     val crashes: Int,
     /**
-     * Why it was given up, or cannot start because a task before it is dead; otherwise the error of its
-     * last failure.
+     * Why it is a dead letter, or cannot start because a task before it is dead; otherwise the error of
+     * its last failure.
      */
     val error: String?,
     /** The progress that its handler has reported. */

@@ -1,7 +1,7 @@
 // @generated from bindings-core/src/layout.rs by `make generate`: the numbers of what crosses the border.
 
 /** Names the description that this package is made of. */
-export const SCHEMA = "264c1201fd793b9d";
+export const SCHEMA = "60d6bf5e4656ec35";
 
 // What the byte in front of a value says that it is.
 export const BYTES = 6;

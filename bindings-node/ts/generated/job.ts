@@ -307,7 +307,7 @@ export class Job<T> extends Held<T> {
     return found === undefined ? undefined : this[VALUES].decode(found);
   }
 
-  /** Gives the task up for this reason when the handler returns or fails: it is not retried. */
+  /** Makes the task a dead letter with this reason when the handler returns or fails: it is not retried. */
   giveUp(reason: string): void {
     read(this[NATIVE], "job.give_up", [reason]);
   }
@@ -434,8 +434,8 @@ export class Job<T> extends Held<T> {
    * Waits until the child that `start` has added under this name has ended, and returns its result. Meanwhile
    * the task is suspended, as in `sleep`.
    *
-   * *Errors*: `conflict` if the child was given up, cancelled or deleted; `timeout` if the `timeoutMs` is over
-   * first: the child goes on, and can be joined again. Each run gets the same error.
+   * *Errors*: `conflict` if the child is a dead letter, or was cancelled or deleted; `timeout` if the
+   * `timeoutMs` is over first: the child goes on, and can be joined again. Each run gets the same error.
    * *Cost*: one round trip, and two more with a time-out; none if it is stored.
    */
   async join<R = T>(name: string, options?: Options.SignalOptions): Promise<R | undefined> {

@@ -952,8 +952,8 @@ export interface TaskOptions extends CallOptions {
   /** The earliest time at which it may start. With a `delayMs`, the later of both counts. Default: now. */
   notBefore?: Date | number | undefined;
   /**
-   * After this time the task is given up if it still waits, and is not retried. It does not stop a running
-   * handler: see `timeLimitMs`. Default: no limit.
+   * After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop
+   * a running handler: see `timeLimitMs`. Default: no limit.
    */
   expiresMs?: number | undefined;
   /**
@@ -990,7 +990,7 @@ export interface TaskOptions extends CallOptions {
   debounceMaxMs?: number | undefined;
   /**
    * It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
-   * Default: it is given up, and they continue.
+   * Default: it becomes a dead letter, and they continue.
    */
   park?: boolean | undefined;
   /** The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0. */

@@ -400,7 +400,7 @@ export class Pool<T> extends Named<T> {
   }
 
   /**
-   * Returns the tasks in a state, at most `max`; for example those that were given up (`dead`).
+   * Returns the tasks in a state, at most `max`; for example the dead letters (`dead`).
    *
    * *Errors*: `closed`, `timeout`, `unavailable`.
    * *Consistency*: each task as it was at some moment of the search.
@@ -756,10 +756,10 @@ export class Pool<T> extends Named<T> {
   /**
    * Replays each unfinished workflow that has run before, and returns those that diverge; their `error` says
    * how. Open the client with "memory://?replay=check", import an export of real tasks, and start a worker
-   * with the new code. No step runs there. Tasks of kinds without a worker are left out.
+   * with the new code. No step runs there. It first removes the pauses and limits of that copy. Tasks without
+   * a worker are left out, with a warning.
    *
-   * *Errors*: `invalid` on any other URL, and without a worker; `timeout` if a task does not start, as under a
-   * pause; `closed`.
+   * *Errors*: `invalid` on any other URL, and without a worker; `timeout` if a task does not start; `closed`.
    * *Cost*: one run of each task, and three seconds more if it diverges.
    */
   async checkReplays(options?: CallOptions): Promise<records.TaskInfo[]> {

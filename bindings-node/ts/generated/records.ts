@@ -1025,12 +1025,12 @@ export interface LimitInfo {
   readonly share: number;
   /** Whether nothing may start. */
   readonly paused: boolean;
-  /** Until when a handler has put it on hold. */
-  readonly heldUntil: Date | undefined;
   /** How many running tasks it counts now. */
   readonly runningNow: number;
   /** How many waiting tasks it counts now. */
   readonly waitingNow: number;
+  /** Until when a handler has put it on hold. */
+  readonly heldUntil: Date | undefined;
 }
 
 /** @internal As it crosses the border. */
@@ -1045,9 +1045,9 @@ export type LimitInfoFields = [
   burst: number | undefined,
   share: number,
   paused: boolean,
-  heldUntil: Date | undefined,
   runningNow: bigint,
   waitingNow: bigint,
+  heldUntil: Date | undefined,
 ];
 
 /** @internal */
@@ -1062,9 +1062,9 @@ export const limitInfo = ([
   burst,
   share,
   paused,
-  heldUntil,
   runningNow,
   waitingNow,
+  heldUntil,
 ]: LimitInfoFields): LimitInfo =>
   data({
     tenant,
@@ -1077,9 +1077,9 @@ export const limitInfo = ([
     burst,
     share,
     paused,
-    heldUntil,
     runningNow: Number(runningNow),
     waitingNow: Number(waitingNow),
+    heldUntil,
   });
 
 /** The maps, streams and pools of an engine. */
@@ -2161,7 +2161,7 @@ export interface TaskInfo {
   /** How often its worker died while it ran; for a resident, since it handled messages last. */
   readonly crashes: number;
   /**
-   * Why it was given up, or cannot start because a task before it is dead; otherwise the error of its last
+   * Why it is a dead letter, or cannot start because a task before it is dead; otherwise the error of its last
    * failure.
    */
   readonly error: string | undefined;

@@ -55,8 +55,8 @@ export class Task<T> extends Held<T> {
    * called `reportReady`, or has ended without a failure.
    *
    * *Errors*: `conflict`, with the error of the handler, if that has failed before. The resident is retried
-   * all the same, until it is stopped. `conflict` also if it was cancelled or given up; `timeout` if it is not
-   * ready yet; `invalid` for a task that is no resident.
+   * all the same, until it is stopped. `conflict` also if it was cancelled or is a dead letter; `timeout` if
+   * it is not ready yet; `invalid` for a task that is no resident.
    * *Consistency*: it stays ready when it moves or is retried.
    * *Cost*: it polls, at first after 2 ms and at last four times a second.
    */
@@ -65,7 +65,7 @@ export class Task<T> extends Held<T> {
   }
 
   /**
-   * Returns its payload, for example to export or correct a task that was given up.
+   * Returns its payload, for example to export or correct a dead letter.
    *
    * *Errors*: `not_found` if it is done, and its record is not kept: see `keepRecordBytes`.
    */
@@ -76,8 +76,8 @@ export class Task<T> extends Held<T> {
   /**
    * Waits until it has ended, and returns what its handler returned.
    *
-   * *Errors*: `conflict` if it was given up or cancelled, with the reason; `timeout` if the time to wait is
-   * over: the task goes on.
+   * *Errors*: `conflict` if it is a dead letter or was cancelled, with the reason; `timeout` if the time to
+   * wait is over: the task goes on.
    * *Cost*: a round trip, another when it has ended, and some while it runs, in case a message was lost: about
    * 60 in the first hour.
    */
@@ -95,8 +95,8 @@ export class Task<T> extends Held<T> {
   }
 
   /**
-   * Starts it again after it was given up, parked or cancelled, with all its retries. With a failing step, or
-   * to forget checkpoints, it may also be "waiting".
+   * Retries a dead letter, or a parked or cancelled task, with all its retries. With a failing step, or to
+   * forget checkpoints, it may also be "waiting".
    *
    * Only what has failed runs again, down through its children. Then parents that have failed with it go on
    * too. An error stays if the handler has begun other steps after it. A cancelled task whose record is not
@@ -238,7 +238,7 @@ export class Task<T> extends Held<T> {
    * no item once the task is done and all is read.
    *
    * *Errors*: `invalid` for a text that is no cursor; `timeout` if the time to wait is over; after the last
-   * output, `conflict` if the task was given up or cancelled.
+   * output, `conflict` if the task is a dead letter or was cancelled.
    * *Consistency*: a reader that obeys each discard ends with the output of the tries that count, from any
    * cursor.
    * *Cost*: two round trips.

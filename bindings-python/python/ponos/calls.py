@@ -1383,7 +1383,7 @@ class Pool(Held[V]):
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0, or for the child of a durable function that of its parent.
             delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            expires: After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
@@ -1393,7 +1393,7 @@ class Pool(Held[V]):
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
             debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
             debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
-            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it becomes a dead letter, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
             wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
@@ -1499,7 +1499,7 @@ class Pool(Held[V]):
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0, or for the child of a durable function that of its parent.
             delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            expires: After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
@@ -1509,7 +1509,7 @@ class Pool(Held[V]):
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
             debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
             debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
-            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it becomes a dead letter, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
             wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
@@ -1610,7 +1610,7 @@ class Pool(Held[V]):
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0, or for the child of a durable function that of its parent.
             delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            expires: After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
@@ -1620,7 +1620,7 @@ class Pool(Held[V]):
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
             debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
             debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
-            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it becomes a dead letter, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
             wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
@@ -1726,7 +1726,7 @@ class Pool(Held[V]):
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0, or for the child of a durable function that of its parent.
             delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            expires: After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
@@ -1736,7 +1736,7 @@ class Pool(Held[V]):
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
             debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
             debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
-            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it becomes a dead letter, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
             wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
@@ -2022,7 +2022,7 @@ class Pool(Held[V]):
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0, or for the child of a durable function that of its parent.
             delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            expires: After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
@@ -2032,7 +2032,7 @@ class Pool(Held[V]):
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
             debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
             debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
-            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it becomes a dead letter, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
             wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
@@ -2350,7 +2350,7 @@ class Pool(Held[V]):
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0, or for the child of a durable function that of its parent.
             delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            expires: After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
@@ -2360,7 +2360,7 @@ class Pool(Held[V]):
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
             debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
             debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
-            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it becomes a dead letter, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
             wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
@@ -2446,7 +2446,7 @@ class Pool(Held[V]):
         ],
         max: int,
     ) -> list[TaskInfo]:
-        """Returns the tasks in a state, at most `max`; for example those that were given up (`dead`).
+        """Returns the tasks in a state, at most `max`; for example the dead letters (`dead`).
 
         Errors: `ClosedError`, `TimeoutError`, `UnavailableError`.
         Consistency: each task as it was at some moment of the search.
@@ -3149,7 +3149,7 @@ class Pool(Held[V]):
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0, or for the child of a durable function that of its parent.
             delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            expires: After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
@@ -3159,7 +3159,7 @@ class Pool(Held[V]):
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
             debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
             debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
-            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it becomes a dead letter, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
             wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
@@ -3219,10 +3219,11 @@ class Pool(Held[V]):
     async def check_replays(self) -> list[TaskInfo]:
         """Replays each unfinished workflow that has run before, and returns those that diverge; their `error` says how.
         Open the client with "memory://?replay=check", import an export of real tasks, and start a worker with the new
-        code. No step runs there. Tasks of kinds without a worker are left out.
+        code. No step runs there. It first removes the pauses and limits of that copy. Tasks without a worker are left
+        out, with a warning.
 
-        Errors: `InvalidError` on any other URL, and without a worker; `TimeoutError` if a task does not start, as
-        under a pause; `ClosedError`.
+        Errors: `InvalidError` on any other URL, and without a worker; `TimeoutError` if a task does not start;
+        `ClosedError`.
         Cost: one run of each task, and three seconds more if it diverges.
         """
         return [TaskInfo(*each) for each in await do(self._ask, "pool.check_replays")]
@@ -3295,15 +3296,15 @@ class Task(Held[V]):
         `report_ready`, or has ended without a failure.
 
         Errors: `ConflictError`, with the error of the handler, if that has failed before. The resident is retried all
-        the same, until it is stopped. `ConflictError` also if it was cancelled or given up; `TimeoutError` if it is
-        not ready yet; `InvalidError` for a task that is no resident.
+        the same, until it is stopped. `ConflictError` also if it was cancelled or is a dead letter; `TimeoutError` if
+        it is not ready yet; `InvalidError` for a task that is no resident.
         Consistency: it stays ready when it moves or is retried.
         Cost: it polls, at first after 2 ms and at last four times a second.
         """
         await do(self._ask, "task.wait_ready", within)
 
     async def payload(self) -> V:
-        """Returns its payload, for example to export or correct a task that was given up.
+        """Returns its payload, for example to export or correct a dead letter.
 
         Errors: `NotFoundError` if it is done, and its record is not kept: see `keep_record_bytes`.
         """
@@ -3315,8 +3316,8 @@ class Task(Held[V]):
         Args:
             timeout: How long the call waits at most. The task goes on after that. In seconds. Default: no limit.
 
-        Errors: `ConflictError` if it was given up or cancelled, with the reason; `TimeoutError` if the time to wait
-        is over: the task goes on.
+        Errors: `ConflictError` if it is a dead letter or was cancelled, with the reason; `TimeoutError` if the time
+        to wait is over: the task goes on.
         Cost: a round trip, another when it has ended, and some while it runs, in case a message was lost: about 60 in
         the first hour.
         """
@@ -3340,8 +3341,8 @@ class Task(Held[V]):
         forget_errors: bool = False,
         accept_divergence: bool = False,
     ) -> None:
-        """Starts it again after it was given up, parked or cancelled, with all its retries. With a failing step, or to
-        forget checkpoints, it may also be "waiting".
+        """Retries a dead letter, or a parked or cancelled task, with all its retries. With a failing step, or to forget
+        checkpoints, it may also be "waiting".
 
         Only what has failed runs again, down through its children. Then parents that have failed with it go on too.
         An error stays if the handler has begun other steps after it. A cancelled task whose record is not kept begins
@@ -3488,7 +3489,7 @@ class Task(Held[V]):
             timeout: How long the call waits at most. The task goes on after that. In seconds. Default: no limit.
 
         Errors: `InvalidError` for a text that is no cursor; `TimeoutError` if the time to wait is over; after the
-        last output, `ConflictError` if the task was given up or cancelled.
+        last output, `ConflictError` if the task is a dead letter or was cancelled.
         Consistency: a reader that obeys each discard ends with the output of the tries that count, from any cursor.
         Cost: two round trips.
         """
@@ -5827,7 +5828,7 @@ class Job(Held[V]):
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0, or for the child of a durable function that of its parent.
             delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            expires: After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
@@ -5837,7 +5838,7 @@ class Job(Held[V]):
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
             debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
             debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
-            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it becomes a dead letter, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
             wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
@@ -5974,7 +5975,7 @@ class Job(Held[V]):
         return None if found is None else found.decoded()
 
     def give_up(self, reason: str) -> None:
-        """Gives the task up for this reason when the handler returns or fails: it is not retried."""
+        """Makes the task a dead letter with this reason when the handler returns or fails: it is not retried."""
         self._ask("job.give_up", reason)
 
     def decline(self, reason: str) -> None:
@@ -6102,7 +6103,7 @@ class Job(Held[V]):
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0, or for the child of a durable function that of its parent.
             delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            expires: After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
@@ -6112,7 +6113,7 @@ class Job(Held[V]):
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
             debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
             debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
-            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it becomes a dead letter, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
             wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
@@ -6213,7 +6214,7 @@ class Job(Held[V]):
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0, or for the child of a durable function that of its parent.
             delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            expires: After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
@@ -6223,7 +6224,7 @@ class Job(Held[V]):
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
             debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
             debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
-            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it becomes a dead letter, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
             wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
@@ -6325,7 +6326,7 @@ class Job(Held[V]):
             priority: The priority, from 0 to 255. Within a tenant, higher ones start first. One more is worth half a minute of waiting. Default: 0, or for the child of a durable function that of its parent.
             delay: How long to wait before it may start. In seconds. Default: no delay.
             not_before: The earliest time at which it may start. With a `delay`, the later of both counts. Default: now.
-            expires: After this time the task is given up if it still waits, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
+            expires: After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a running handler: see `time_limit`. In seconds. Default: no limit.
             time_limit: How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler returns, it still counts for concurrency, key and limits. In seconds. Default: as its kind says, or no limit.
             retries: How often it is retried after a failure. Default: as its kind says, or 5.
             after: The ids of tasks that have to be done first. Its handler gets their `results`. Default: none.
@@ -6335,7 +6336,7 @@ class Job(Held[V]):
             unique_for: How long its `unique` name stays taken from now on, whether the task has ended or not. In seconds. Default: until it has ended.
             debounce: How long it waits for another task of its kind with its `unique` name. That one is not refused: it replaces the payload and the options, and the wait begins again. In seconds. Default: it does not wait.
             debounce_max: How long `debounce` may delay it in all. In seconds. Default: no limit.
-            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it is given up, and they continue.
+            park: It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled. Default: it becomes a dead letter, and they continue.
             version: The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0.
             wait_for_room: How long the call waits if a limit of `waiting` tasks is reached, before it fails. Callers that wait are not served in order. In seconds. Default: it fails at once.
             moves: It matters only for residents: a running task never moves because workers join or leave.
@@ -6396,8 +6397,8 @@ class Job(Held[V]):
             timeout: How long it waits at most, counted from the first run that gets here. In seconds. Default: no limit.
             type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
-        Errors: `ConflictError` if the child was given up, cancelled or deleted; `TimeoutError` if the `timeout` is
-        over first: the child goes on, and can be joined again. Each run gets the same error.
+        Errors: `ConflictError` if the child is a dead letter, or was cancelled or deleted; `TimeoutError` if the
+        `timeout` is over first: the child goes on, and can be joined again. Each run gets the same error.
         Cost: one round trip, and two more with a time-out; none if it is stored.
         """
 
@@ -6414,8 +6415,8 @@ class Job(Held[V]):
             timeout: How long it waits at most, counted from the first run that gets here. In seconds. Default: no limit.
             type: The type that the value is restored as; one that does not fit is an `InvalidError`. Default: the codec of the pool reads the value.
 
-        Errors: `ConflictError` if the child was given up, cancelled or deleted; `TimeoutError` if the `timeout` is
-        over first: the child goes on, and can be joined again. Each run gets the same error.
+        Errors: `ConflictError` if the child is a dead letter, or was cancelled or deleted; `TimeoutError` if the
+        `timeout` is over first: the child goes on, and can be joined again. Each run gets the same error.
         Cost: one round trip, and two more with a time-out; none if it is stored.
         """
         with TaskWait(self, name):

@@ -83,8 +83,8 @@ class ScheduleOptions(TypedDict, total=False):
     not_before: float | datetime | None
     """The earliest time at which it may start. With a `delay`, the later of both counts. Default: now."""
     expires: float | timedelta | None
-    """After this time the task is given up if it still waits, and is not retried. It does not stop a running
-    handler: see `time_limit`. In seconds. Default: no limit.
+    """After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a
+    running handler: see `time_limit`. In seconds. Default: no limit.
     """
     time_limit: float | timedelta | None
     """How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler
@@ -115,7 +115,7 @@ class ScheduleOptions(TypedDict, total=False):
     """How long `debounce` may delay it in all. In seconds. Default: no limit."""
     park: bool
     """It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
-    Default: it is given up, and they continue.
+    Default: it becomes a dead letter, and they continue.
     """
     version: int | None
     """The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0."""
@@ -206,8 +206,8 @@ class TaskOptions(TypedDict, total=False):
     not_before: float | datetime | None
     """The earliest time at which it may start. With a `delay`, the later of both counts. Default: now."""
     expires: float | timedelta | None
-    """After this time the task is given up if it still waits, and is not retried. It does not stop a running
-    handler: see `time_limit`. In seconds. Default: no limit.
+    """After this time the task becomes a dead letter if it has not started, and is not retried. It does not stop a
+    running handler: see `time_limit`. In seconds. Default: no limit.
     """
     time_limit: float | timedelta | None
     """How long one attempt may run. Then its handler is cancelled, and the attempt has failed. Until the handler
@@ -238,7 +238,7 @@ class TaskOptions(TypedDict, total=False):
     """How long `debounce` may delay it in all. In seconds. Default: no limit."""
     park: bool
     """It is parked when its retries are used up: later tasks of its key wait until it is resumed or cancelled.
-    Default: it is given up, and they continue.
+    Default: it becomes a dead letter, and they continue.
     """
     version: int | None
     """The version of its payload. It waits for a worker that runs this version: see `versions`. Default: 0."""

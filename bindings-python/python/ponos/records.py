@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "264c1201fd793b9d"
+SCHEMA = "60d6bf5e4656ec35"
 
 
 class Announcement(Data, Generic[V]):
@@ -606,12 +606,12 @@ class LimitInfo(Data):
     """The share of a tenant."""
     paused: bool
     """Whether nothing may start."""
-    held_until: float | None
-    """Until when a handler has put it on hold."""
     running_now: int
     """How many running tasks it counts now."""
     waiting_now: int
     """How many waiting tasks it counts now."""
+    held_until: float | None = None
+    """Until when a handler has put it on hold."""
 
     @classmethod
     def _of(cls, found: Any) -> LimitInfo:
@@ -1371,7 +1371,7 @@ class TaskInfo(Data):
     crashes: int
     """How often its worker died while it ran; for a resident, since it handled messages last."""
     error: str | None
-    """Why it was given up, or cannot start because a task before it is dead; otherwise the error of its last
+    """Why it is a dead letter, or cannot start because a task before it is dead; otherwise the error of its last
     failure.
     """
     progress: str

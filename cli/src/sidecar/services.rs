@@ -1,7 +1,7 @@
 //! The peer, its applications and the settings, shared by all connections.
 
-use ponos::Result;
 use ponos::ring::{Ring, Store, StoreOptions};
+use ponos::{ErrorKind, Result};
 use ponos_apps::PubSub;
 use tokio::sync::watch;
 
@@ -30,7 +30,13 @@ pub(super) struct Services {
 impl Services {
     pub(super) async fn open(ring: Ring, options: Options, password: Option<Password>) -> Result<Self> {
         ponos_apps::install(&ring)?;
-        let pubsub = PubSub::open(&ring, &options.name).await?;
+        // A peer that has started from its disk waits for most members, however late they come.
+        let pubsub = loop {
+            match PubSub::open(&ring, &options.name).await {
+                Err(error) if error.kind() == ErrorKind::Timeout => {}
+                opened => break opened?,
+            }
+        };
         let (resp, http, refusals, closing) = Default::default();
         Ok(Self { ring, pubsub, options, password, resp, http, refusals, started: times::now(), closing })
     }

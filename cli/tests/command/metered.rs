@@ -78,6 +78,7 @@ async fn a_budget_is_shown_and_raised() {
     until("the budget holds it", async || second.why().await.map(|why| why.cause == WaitCause::Budget))
         .await
         .unwrap();
+    assert_eq!(site.json("why mails")[0]["cause"], "budget");
     let shown = &site.json("budgets mails")[0];
     assert!(shown["used"] == 60 && shown["rate"] == "100/h" && shown["tenant_rate"] == "90/h", "{shown}");
     site.fails("budgets mails tokns --rate 200/h", 3, "did you mean \"tokens\"?");

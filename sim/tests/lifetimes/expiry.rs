@@ -398,3 +398,21 @@ fn rising_revisions_rise_across_destructions_and_expiries() {
         Ok(())
     });
 }
+
+#[test]
+fn rising_revisions_rise_in_a_write_that_follows_a_destruction_at_once() {
+    on_each_engine(0, async |[owner, other], _| {
+        let map = owner.map("m").await?;
+        map.keep_revisions_rising().await?;
+        let mut revisions = vec![1];
+        for destructions in [1, 2, 1, 0] {
+            revisions.push(map.set("key", "value").await?.revision);
+            sleep(seconds(1)).await;
+            for _ in 0..destructions {
+                other.destroy_map("m").await?;
+            }
+        }
+        assert!(revisions.is_sorted_by(|earlier, later| earlier < later), "{revisions:?}");
+        Ok(())
+    });
+}

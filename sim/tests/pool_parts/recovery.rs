@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
-use ponos::pool::{PoolOptions, TaskOptions, Whose};
+use ponos::pool::{Budget, PoolOptions, TaskOptions, Whose};
 use ponos::stream::{PublishOptions, ReaderOptions, SinkOptions, Start};
 use ponos::{MetricsOptions, Sink, Stream, StreamOptions, Ttl};
 use ponos_sim::fault::{Cause, Failover, Fault};
@@ -172,6 +172,28 @@ fn after_the_loss_of_its_directory_an_object_is_found_by_its_name() {
         assert_eq!((stream.parts(), stream.differences().await.unwrap()), (PART_COUNT, Vec::new()));
         stream.group("g").await.unwrap();
     });
+}
+
+#[test]
+fn after_the_loss_of_any_shard_the_budgets_are_there_and_programs_start_while_another_is_down() {
+    for scope in ["a", "b", "c", "d"] {
+        let faults = [(5_000, Fault::Flush), (40_000, outage(scope, Cause::Kill, 60_000))];
+        stage_on(Cluster, 1, 2, &faults, async |net| {
+            let began = Instant::now();
+            let first = connect(&net, 0).await.scope(scope);
+            let pool = first.pool_with("jobs", PoolOptions::default().parts(PART_COUNT)).await.unwrap();
+            pool.limit_budget("tokens", Budget::new(100, ms(60_000))).await.unwrap();
+            let stream =
+                first.stream_with("events", StreamOptions::default().parts(PART_COUNT)).await.unwrap();
+            let _running = (Runs::default().work(&pool, 0, 10).await, stream.sink("g").await.unwrap());
+            sleep_until(began + ms(30_000)).await;
+            assert_eq!(pool.budgets().await.unwrap().len(), 1, "{scope}");
+            sleep_until(began + ms(45_000)).await;
+            let second = connect(&net, 1).await.scope(scope);
+            second.pool("jobs").await.unwrap();
+            assert_eq!(second.stream("events").await.unwrap().parts(), PART_COUNT);
+        });
+    }
 }
 
 /// Events with so many keys reach all parts.

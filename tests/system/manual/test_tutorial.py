@@ -50,6 +50,9 @@ def page_in(language, server, ports):
 
     page = (ROOT / "docs/tutorial.md").read_text()
     page = re.sub(r"(?s)<!-- tabs -->(.*?)<!-- /tabs -->", own_tab, page)
+    # `make test-full` tries the installs from git, which compile for minutes.
+    page = page.replace('"git+file://$PONOS#subdirectory=bindings-python"', "$PONOS/target/packages/*.whl")
+    page = page.replace('"git+file://$PONOS"', "$PONOS/target/packages/*.tgz")
     return re.sub("|".join(PORTS), lambda port: ports[port[0]], page)
 
 

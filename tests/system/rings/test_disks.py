@@ -11,7 +11,7 @@ import ponos
 import ponos.sync
 import pytest
 from disk_peers import Peers
-from ponos_testing.paths import RECORDS
+from ponos_testing.paths import PONOS_COMMAND, RECORDS
 from ponos_testing.ports import free_port
 from ponos_testing.processes import ponos_command
 from ponos_testing.waiting import until
@@ -136,6 +136,26 @@ def test_a_member_that_never_returns_can_be_declared_lost_after_a_restart(tmp_pa
         assert not ring.status().serving
         ring.declare_lost(peers.addresses[1:])
         assert ring.store("users").get("ann") == b"admin"
+
+
+def test_calls_end_in_time_and_a_sidecar_stays_while_most_members_are_not_back(tmp_path):
+    with Peers(tmp_path, count=5) as peers:
+        peers.start(0, 1, 2, 3, 4).store("users").set("ann", b"admin")
+        peers.kill(0, 1, 2, 3, 4)
+        options = ["--json", "--resp=0", "--http=off", "--probes=off", "--data-dir", peers.folders[1]]
+        command = [PONOS_COMMAND, "serve", f"{peers.url(1)}&timeout=1s", *options]
+        with subprocess.Popen(command, stdout=subprocess.PIPE) as sidecar:
+            try:
+                ring = peers.join(0)
+                assert ring.limiter("calls", 2, per=60, when_down="allow", timeout=0.2).take("ann").degraded
+                # This takes five seconds, which is longer than the timeout of the sidecar.
+                with pytest.raises(ponos.QuorumError):
+                    ring.limiter("calls", 2, per=60, mode="exact").take("ann")
+                assert sidecar.poll() is None
+                peers.start(2, 3, 4)
+                assert b"resp" in sidecar.stdout.readline()
+            finally:
+                sidecar.kill()
 
 
 def change_file(folder, statement):

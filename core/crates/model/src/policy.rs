@@ -20,6 +20,9 @@ const DAY_MS: u64 = 86_400_000;
 /// How long the policy of an object that does not exist waits for the first write, unless its time to live is shorter.
 pub const MAX_DECLARATION_MS: u64 = 30 * DAY_MS;
 
+/// For this long after a `destroy`, a map with rising revisions stays declared as one. Its open handles may write before they hear of its end.
+pub const RISING_AFTER_DESTROY_MS: u64 = 60_000;
+
 /// How often an empty stream with a `max_age` is looked at, for the events of publishers that set no alarm.
 pub const IDLE_VISIT_MS: u64 = DAY_MS;
 

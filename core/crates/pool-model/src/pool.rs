@@ -19,6 +19,7 @@ pub mod history;
 pub mod inspect;
 pub mod keys;
 pub mod machine;
+pub mod metering;
 pub mod output;
 mod pack;
 pub mod parts;

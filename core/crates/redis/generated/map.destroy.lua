@@ -34,15 +34,53 @@ end
 --@map/destroy.lua:6
 local hash, log = KEYS[1], KEYS[2]
 local now = struct.unpack('>I8', ARGV[3], 41)
-redis.call('UNLINK', hash .. '+')
+local declaration = hash .. '+'
 local meta = redis.pcall('HGET', hash, '')
+
+
+local function remove_policy()
+  local record, at = redis.pcall('HGET', declaration, ''), 1
+  if type(meta) == 'string' and #meta > 40 then
+--@head.lua:4
+local function check_head(head, numbers, wanted)
+  local at = string.find(head, '\255', numbers + 1, true) or #head + 1
+  local codec, required = string.sub(head, numbers + 1, at - 1), nil
+  local policy_at
+  at = at + 1
+  while at <= #head do
+    if at + 4 > #head then return 'PONOSDAMAGED' end
+    local tag, length = struct.unpack('>BI4', head, at)
+    at = at + 5 + length
+    if at > #head + 1 then return 'PONOSDAMAGED' end
+    if tag == 128 then return 'PONOSFORMAT ' .. (string.match(string.sub(head, at - length, at - 1), '^%d+$') or '') end
+    if tag == 32 and length >= 72 then policy_at = at - length - numbers end
+    if tag >= 128 then required = required or tag end
+  end
+  if required then return 'PONOSFIELD ' .. required end
+  if (string.byte(codec) or 0) == 0 then return 'PONOSDAMAGED' end
+  if codec == 'str' then codec = 'text' end
+  if wanted and wanted ~= '' and codec ~= (wanted == 'str' and 'text' or wanted) then return 'PONOSCODEC ' .. codec end
+  return nil, policy_at
+end
+--@map/destroy.lua:16
+    record, at = string.sub(meta, 41), select(2, check_head(meta, 40))
+  end
+  redis.call('UNLINK', declaration)
+  local when_behind = type(record) == 'string' and at and select(4, struct.unpack('>I8I8I8I8', record, at)) or 0
+  if when_behind == 0 then return end
+  redis.call('HSET', declaration, '', struct.pack('>I8I8I8I8I8I8I8I8I8', 0, 0, 0, when_behind, 0, 0, 0, 0, 0))
+  redis.call('PEXPIRE', declaration, 60000)
+end
+
 if type(meta) ~= 'string' or #meta < 16 then
+  remove_policy()
 
   if redis.call('UNLINK', hash) == 1 then redis.call('UNLINK', log) end
   return { '', 0, 0, 0 }
 end
 local generation, revision = struct.unpack('>I8I8', meta)
 if ARGV[5] and tonumber(ARGV[5]) ~= generation then return { '', generation, revision, 0 } end
+remove_policy()
 --@map/end_incarnation.lua:3
 local function end_incarnation(id, tombstone_ms)
   local generation, revision = struct.unpack('>I8I8', meta)
@@ -69,7 +107,7 @@ end
   redis.pcall('PUBLISH', ARGV[1], message)
   return message
 end
---@map/destroy.lua:18
+--@map/destroy.lua:35
 local message = end_incarnation(ARGV[4], 3600000)
 if not message then return { '', generation, revision, 0 } end
 return { message, generation, revision + 1, revision + 1 }

@@ -1824,7 +1824,12 @@ function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
     machine.begin_again(task, value)
   elseif ending == 9 then
     machine.uncount_start(task)
+    local since = task.since
     machine.requeue(task, 0, 100)
+    if not ENDED[task.state] then
+      task.since = since
+      save(task)
+    end
     machine.return_turn(task)
   elseif ending == 0 and not has_failed then
     machine.requeue(task, at, 100)
@@ -3145,7 +3150,7 @@ function machine.suspend_run(task, at, seen)
   local has_seen_all = updates == summary.updates and count <= summary.count
   local is_due = at <= now or (task.deadline > 0 and task.deadline <= now)
   task.crashes = 0
-  if not has_seen_all or is_due or header.format ~= 4 then return machine.requeue(task, 0) end
+  if not has_seen_all or is_due or not upgrade(60000) then return machine.requeue(task, 0) end
   set_state(task, 119, min(at, 2251799813685248))
   if task.spec.at_once > 1 and get(parts_of(task) .. 'tg') then release_key(task) end
 end
@@ -4384,7 +4389,7 @@ end
 --@pool/modules.lua:49
 end,
 function() local get = exports[2] local prefetch = exports[4] local number = exports[19] local name = exports[20] local record = exports[23] local save = exports[35] local parts_of = exports[42] local put_part = exports[44] local report = exports[53] local claimed = exports[55] local collect = exports[72] local pack = exports[83] local read = exports[84] local commands = exports[96] -- luacheck: ignore 211
---@pool/output.lua:3
+--@pool/durable/output.lua:3
 commands[43] = function(command)
   local id, fence, generation, page_number, page, published = read('>I2c0I8I4I4I4c0I4c0', command, 2)
   local task = claimed(id, fence, 117)

@@ -3219,7 +3219,12 @@ function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
     machine.begin_again(task, value)
   elseif ending == 9 then
     machine.uncount_start(task)
+    local since = task.since
     machine.requeue(task, 0, 100)
+    if not ENDED[task.state] then
+      task.since = since
+      save(task)
+    end
     machine.return_turn(task)
   elseif ending == 0 and not has_failed then
     machine.requeue(task, at, 100)
@@ -4542,7 +4547,7 @@ function machine.suspend_run(task, at, seen)
   local has_seen_all = updates == summary.updates and count <= summary.count
   local is_due = at <= now or (task.deadline > 0 and task.deadline <= now)
   task.crashes = 0
-  if not has_seen_all or is_due or header.format ~= 4 then return machine.requeue(task, 0) end
+  if not has_seen_all or is_due or not upgrade(60000) then return machine.requeue(task, 0) end
   set_state(task, 119, min(at, 2251799813685248))
   if task.spec.at_once > 1 and get(parts_of(task) .. 'tg') then release_key(task) end
 end
@@ -5781,7 +5786,7 @@ end
 --@pool/modules.lua:49
 end,
 function() local get = exports[3] local prefetch = exports[5] local number = exports[20] local name = exports[21] local record = exports[24] local save = exports[40] local parts_of = exports[47] local put_part = exports[49] local changes = exports[59] local report = exports[61] local claimed = exports[63] local collect = exports[81] local pack = exports[92] local read = exports[93] local commands = exports[112] -- luacheck: ignore 211
---@pool/output.lua:3
+--@pool/durable/output.lua:3
 commands[43] = function(command)
   local id, fence, generation, page_number, page, published = read('>I2c0I8I4I4I4c0I4c0', command, 2)
   local task = claimed(id, fence, 117)

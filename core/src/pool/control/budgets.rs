@@ -12,9 +12,9 @@ use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_pool_model::pool::NEVER;
 use ponos_pool_model::pool::command::{Command, Reply};
-use ponos_pool_model::pool::control::budget::{MAX_UNITS, Rates, Window};
-use ponos_pool_model::pool::control::hold::{TimedHold, holds_in};
 use ponos_pool_model::pool::keys;
+use ponos_pool_model::pool::metering::budget::{MAX_UNITS, Rates, Window};
+use ponos_pool_model::pool::metering::hold::{TimedHold, holds_in};
 use ponos_pool_model::pool::store::Table;
 use ponos_pool_model::pool::wire::Wire;
 

@@ -159,7 +159,8 @@ impl Shared {
             shown: ResumePlan::default(),
         };
         for (name, checkpoint) in all {
-            let child = children.get(&checkpoint.child);
+            let child =
+                children.get(&checkpoint.child).filter(|child| !has_taken_id(child, checkpoint, &plan.task));
             // Otherwise the handler would not even wait for a forgotten child.
             let is_timeout_of_chosen =
                 awaited_by_timeout(name).is_some_and(|awaited| chosen.contains(awaited));
@@ -246,6 +247,13 @@ impl Shared {
             "the task followed others, whose results it lost when it was cancelled: enqueue it again",
         ))
     }
+}
+
+/// Whether it is another task, which has got the id of a checkpoint's child after that had ended.
+fn has_taken_id(task: &Task, checkpoint: &Checkpoint, parent: &Task) -> bool {
+    // A child that begins again also gets a later order.
+    let is_own = task.origin().is_some_and(|origin| origin.id == parent.id);
+    !checkpoint.is_pending() && task.head.order / 1_000 >= checkpoint.ended && !is_own
 }
 
 impl Plan {

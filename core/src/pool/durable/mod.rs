@@ -14,8 +14,6 @@ pub(super) mod journal_cache;
 mod loading;
 mod mailbox;
 mod ordering;
-pub(crate) mod origin;
-mod output;
 mod permits;
 mod records;
 mod signals;

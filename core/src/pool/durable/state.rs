@@ -1,6 +1,6 @@
 //! What durable functions keep for each run and each worker.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::convert::Infallible;
 use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
@@ -8,10 +8,10 @@ use std::sync::atomic::AtomicBool;
 use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
 use ponos_base::time::Instant;
-use ponos_pool_model::pool::control::budget::Receipt;
 use ponos_pool_model::pool::durable::journal::Journal;
 use ponos_pool_model::pool::durable::mailbox::Envelope;
 use ponos_pool_model::pool::durable::replay::CallId;
+use ponos_pool_model::pool::metering::budget::Receipt;
 use ponos_pool_model::pool::output::writer::Writer;
 use ponos_pool_model::pool::task::TokenSeed;
 use smol_str::SmolStr;
@@ -104,6 +104,8 @@ pub(super) struct CarriedState {
 pub(super) struct Names {
     /// The earlier names of renamed calls, by their new ones.
     pub(super) earlier: BTreeMap<SmolStr, SmolStr>,
+    /// The first names whose tokens it has taken. A rename would change those.
+    pub(super) with_token: BTreeSet<SmolStr>,
     /// How many waits with a time-out it has begun for each checkpoint.
     pub(super) timed_waits: BTreeMap<SmolStr, usize>,
     /// How many calls of `enqueue` it has made with each fingerprint.

@@ -1,5 +1,7 @@
 //! The order of a handler's writes: none after a suspension, a checkpoint behind the events before it, and log lines one by one.
 
+mod output;
+
 use std::sync::Arc;
 
 use ponos_model::error::Result;

@@ -92,7 +92,7 @@ impl Shared {
         let (oldest, holders) = tokio::try_join!(biased; self.with_groups(&oldest), self.holders(&oldest))?;
         let names: BTreeSet<Key> = oldest.iter().chain(holders.values()).flat_map(limit_names).collect();
         let limits = self.read_limits(names.into_iter().collect()).await?.into_iter();
-        let limits = limits.filter(|limit| limit.paused || limit.bounds.is_some());
+        let limits = limits.filter(|limit| limit.paused || limit.bounds.is_some() || !limit.holds.is_empty());
         let limits = limits.map(|limit| (limit.name.clone(), limit)).collect();
         let mut judge = Judge { context, limits, known: BTreeMap::new() };
         let mut blocked: Vec<BlockedTasks> = Vec::new();

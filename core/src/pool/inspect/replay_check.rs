@@ -5,20 +5,21 @@ use std::time::Duration;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
 use ponos_pool_model::pool::command::Command;
+use ponos_pool_model::pool::metering::budget::MAX_UNITS;
 use ponos_pool_model::pool::records::{self, State};
 
 use crate::pool::shared::patience::Patience;
-use crate::pool::{Pool, Task, TaskInfo, TaskState};
+use crate::pool::{Budget, Limit, LimitInfo, Pool, Task, TaskInfo, TaskState, Whose};
 
 /// How long a check waits without any task being replayed.
 const MAX_STALL: Duration = Duration::from_secs(120);
 
 impl Pool {
     /// Replays each unfinished workflow that has run before, and returns those that diverge; their `error` says how. Open the client with
-    /// `memory://?replay=check`, import an export of real tasks, and start a worker with the new code. No step runs there. Tasks of
-    /// kinds without a worker are left out.
+    /// `memory://?replay=check`, import an export of real tasks, and start a worker with the new code. No step runs there. It first removes the pauses and limits
+    /// of that copy. Tasks without a worker are left out, with a warning.
     ///
-    /// *Errors*: `Invalid` without `replay=check` or without a worker; `Timeout` if a task does not start, as under a pause; `Closed`.
+    /// *Errors*: `Invalid` without `replay=check` or without a worker; `Timeout` if a task does not start; `Closed`.
     /// *Cost*: one run of each task, and three seconds more if it diverges.
     #[boxed]
     pub async fn check_replays(&self) -> Result<Vec<(Task, TaskInfo)>> {
@@ -28,6 +29,15 @@ impl Pool {
                 return Err(Error::invalid(
                     "a check of replays needs a copy of the tasks: open memory://?replay=check, and import them",
                 ));
+            }
+            for LimitInfo { whose, .. } in self.limits().await? {
+                self.limit(&whose, Limit::default()).await?;
+                if !matches!(whose, Whose::Key(_) | Whose::TenantKey { .. }) {
+                    self.resume(&whose).await?;
+                }
+            }
+            for budget in self.budgets().await? {
+                self.limit_budget(&budget.name, Budget::new(MAX_UNITS, Duration::from_millis(1))).await?;
             }
             for part in self.members() {
                 part.replay_all().await?;
@@ -54,8 +64,15 @@ impl Pool {
             TaskState::Waiting,
         ] {
             for task in shared.first_tasks(state, usize::MAX).await? {
-                if task.head.starts > 0 && workers.iter().any(|worker| worker.member.serves(&task)) {
+                const UNSERVED: &str =
+                    "no worker handles a kind or version that has unfinished tasks, so they are not checked";
+                if task.head.starts == 0 {
+                    continue;
+                }
+                if workers.iter().any(|worker| worker.member.serves(&task)) {
                     left.entry(task.id).or_insert(task.head.starts);
+                } else if shared.warnings.is_first(UNSERVED, &task.spec.kind) {
+                    tracing::warn!(id = ?task.id, kind = ?task.spec.kind, "{UNSERVED}");
                 }
             }
         }

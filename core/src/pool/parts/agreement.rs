@@ -1,4 +1,4 @@
-//! Read repair of the settings of a pool with parts: pauses, limits, assignments, and the options that workers store.
+//! Read repair of the settings of a pool with parts: pauses, limits, budgets, assignments, and the options that workers store.
 //!
 //! See [`crate::parts`] for the rule. A part is *new* until a worker has joined it, and a worker compares the parts before it joins.
 
@@ -157,12 +157,15 @@ impl Parts {
                     new.iter().map(|index| self.members[*index].apply(command.clone())).collect();
                 try_join_all(writes).await?;
             }
+            if found.answers().count() == self.members.len() {
+                self.restore_copy().await;
+            }
         }
         found.answers().for_each(|(index, _)| self.doubts.set(index, false));
         Ok(())
     }
 
-    /// The commands that give another part the assignments of this one, and the options that workers have stored in it.
+    /// The commands that give another part the assignments and budgets of this one, and the options that workers have stored in it.
     #[boxed]
     async fn declarations(&self, part: &Shared) -> Result<Vec<Command>> {
         let keys = [keys::ARCHIVE.to_vec(), keys::assignment("")];
@@ -179,7 +182,9 @@ impl Parts {
         };
         let followers = part.records_with(&keys::on_dead("")).await?.into_iter().filter_map(follow);
         let archive = archive.and_then(Archive::decode).map(|archive| Command::LimitArchive(archive.limit));
-        Ok(assignments.into_iter().map(assign).chain(followers).chain(archive).collect())
+        let budgets = part.records_with(&keys::budget("")).await?.into_iter();
+        let budgets = budgets.map(|(name, rates)| Command::Budget((keys::text(&name), rates)));
+        Ok(assignments.into_iter().map(assign).chain(followers).chain(archive).chain(budgets).collect())
     }
 
     #[boxed]

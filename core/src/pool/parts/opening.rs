@@ -238,6 +238,14 @@ impl Parts {
         Ok(())
     }
 
+    /// To be called after a lost part was created again, because its shard may have had the copy too.
+    #[boxed]
+    pub(super) async fn restore_copy(&self) {
+        if let Err(error) = time::within(time::after(SHARD_PATIENCE), "copying", self.store_copy()).await {
+            tracing::debug!(%error, "the number of parts has no copy yet");
+        }
+    }
+
     /// To be called before a lost part is created again. Without its directory, other programs would make a second pool of this name.
     #[boxed]
     pub(crate) async fn restore_directory(&self) -> Result<()> {

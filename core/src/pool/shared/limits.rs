@@ -2,10 +2,10 @@
 
 use ponos_macros::boxed;
 use ponos_model::error::Result;
-use ponos_pool_model::pool::control::hold::holds_in;
 use ponos_pool_model::pool::control::limit::Limit;
 use ponos_pool_model::pool::inspect::why::LimitStatus;
 use ponos_pool_model::pool::keys::{self, Key};
+use ponos_pool_model::pool::metering::hold::holds_in;
 use ponos_pool_model::pool::records::{Account, Bounds};
 use ponos_pool_model::pool::store::Table;
 use ponos_pool_model::pool::wire::Wire;

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::{Arc, OnceLock, Weak};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -16,13 +16,13 @@ use parking_lot::Mutex;
 use ponos_base::time;
 use ponos_base::time::settable::Busy;
 use ponos_handler::{Condition, Host, Permit, first_line};
-use ponos_model::error::{Error, Result};
 use ponos_model::handler::call::{CancelLevel, Interrupt, Stage, Terms, must_stop};
 use smol_str::SmolStr;
 use tokio::sync::{Notify, oneshot};
 
 use super::done::Done;
 use super::job::Job;
+use super::run::together::{Counted, End, Place, SharedCall, Together};
 use super::run::{Run, SharedRun};
 use super::runner::Runner;
 use crate::pool::KindOptions;
@@ -38,8 +38,6 @@ const SHRINK_FACTOR: usize = 4;
 
 const NOT_FOR_MANY: &str =
     "its kind has the option together, so its handler has to be one for many tasks: see `many`";
-
-type End = Result<Done, String>;
 
 /// What the tasks of one call have in common.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -78,47 +76,6 @@ pub(crate) struct Gatherer {
     unqueued: Arc<AtomicUsize>,
     /// A sync has been answered, or a task has joined.
     pub(super) progress: Notify,
-}
-
-/// Is counted until it is dropped.
-struct Counted(Arc<AtomicUsize>);
-
-impl Counted {
-    fn new(count: &Arc<AtomicUsize>) -> Self {
-        count.fetch_add(1, Ordering::Relaxed);
-        Self(count.clone())
-    }
-}
-
-impl Drop for Counted {
-    fn drop(&mut self) {
-        self.0.fetch_sub(1, Ordering::Relaxed);
-    }
-}
-
-/// What a run has to do with a call for many tasks.
-#[derive(Default)]
-pub(crate) enum Together {
-    #[default]
-    No,
-    /// It is the run of one of the tasks.
-    Task(Box<Place>),
-    /// It is the run of the call.
-    Call(Box<SharedCall>),
-}
-
-pub(crate) struct Place {
-    call: OnceLock<Weak<Run>>,
-    unstarted: Mutex<Option<Counted>>,
-    unqueued: Mutex<Option<Counted>>,
-}
-
-pub(crate) struct SharedCall {
-    jobs: Vec<Job>,
-    /// Those of them that the handler has got.
-    given: OnceLock<Vec<Job>>,
-    /// One for each of those.
-    ends: Mutex<Option<Vec<End>>>,
 }
 
 impl Gatherer {
@@ -270,7 +227,11 @@ impl Runner {
         members.retain(|member| member.job.stop_reason() <= Some(CancelLevel::Draining));
         let Some(first) = members.first().map(|member| member.job.clone()) else { return };
         let jobs: Vec<_> = members.iter().map(|member| member.job.clone()).collect();
-        let shared = SharedCall { jobs: jobs.clone(), given: OnceLock::new(), ends: Mutex::new(None) };
+        let shared = SharedCall {
+            runs: jobs.iter().map(|job| job.run.clone()).collect(),
+            given: OnceLock::new(),
+            ends: Mutex::new(None),
+        };
         let run = Arc::new(first.run.for_call(permit.call.clone(), Together::Call(Box::new(shared))));
         for job in &jobs {
             job.run.place().map(|place| place.call.get_or_init(|| Arc::downgrade(&run)));
@@ -296,18 +257,17 @@ impl Runner {
         let ends = shared.ends.lock().take().filter(|_| of_call.is_ok());
         for Member { job, end: sender } in members {
             let given = shared.given.get();
-            let position =
-                given.map(|given| given.iter().position(|other| Arc::ptr_eq(&other.run, &job.run)));
+            let position = given.map(|given| given.iter().position(|other| Arc::ptr_eq(other, &job.run)));
             let end = match (position, &ends, of_call) {
                 (Some(None), ..) => Ok(Done::Back(Duration::ZERO)),
                 (Some(Some(position)), Some(ends), _) => self.own_end(&job, ends[position].clone()),
                 (None, _, Ok(Done::Result(_))) => Ok(Done::GiveUp(NOT_FOR_MANY.to_owned())),
                 (None, _, Err(error)) => Err(format!("{error}\n{NOT_FOR_MANY}")),
                 // Only a task that is alone can be known to be the bad one.
-                (.., Ok(Done::GiveUp(reason))) if shared.jobs.len() > 1 => Err(reason.clone()),
+                (.., Ok(Done::GiveUp(reason))) if shared.runs.len() > 1 => Err(reason.clone()),
                 _ => job.run.with_meaning(of_call.clone()),
             };
-            if shared.jobs.len() == 1 {
+            if shared.runs.len() == 1 {
                 let declined = run.control.borrow().declined.clone();
                 job.run
                     .control
@@ -362,50 +322,6 @@ async fn until_one_is_interrupted(call: &Run, jobs: &[Job]) -> Interrupt {
     jobs[position].run.call.status().interrupt.unwrap_or(Interrupt::Lost)
 }
 
-impl Run {
-    fn place(&self) -> Option<&Place> {
-        if let Together::Task(place) = &self.together { Some(place) } else { None }
-    }
-
-    /// Ends the count of a task that no handler has got.
-    pub(super) fn leave_place(&self) {
-        if let Some(place) = self.place() {
-            place.unqueued.lock().take();
-            place.unstarted.lock().take();
-        }
-    }
-
-    /// The run that has the permit of its handler.
-    pub(crate) fn owner_of_permit(self: &Arc<Self>) -> Arc<Self> {
-        self.place().and_then(|place| place.call.get()?.upgrade()).unwrap_or_else(|| self.clone())
-    }
-
-    /// All runs that its handler has, itself among them.
-    pub(crate) fn runs_of_call(self: &Arc<Self>) -> Vec<Arc<Self>> {
-        let owner = self.owner_of_permit();
-        let mut runs = vec![owner.clone()];
-        if let Together::Call(shared) = &owner.together {
-            runs.extend(shared.jobs.iter().map(|job| job.run.clone()));
-        }
-        runs
-    }
-
-    /// Whether its kind has the option `together`.
-    pub(crate) const fn is_gathered(&self) -> bool {
-        !matches!(self.together, Together::No)
-    }
-
-    /// Refuses durable calls: one task cannot be suspended or replayed without the others.
-    pub(crate) fn check_alone(&self) -> Result<()> {
-        if !self.is_gathered() {
-            return Ok(());
-        }
-        Err(Error::invalid(
-            "a kind with the option together has no checkpoints: make this call in a task of another kind",
-        ))
-    }
-}
-
 impl Job {
     /// The tasks of this call. Without the option `together`, that is its own.
     #[doc(hidden)]
@@ -413,14 +329,23 @@ impl Job {
     pub fn gathered(&self) -> Vec<Self> {
         let Together::Call(shared) = &self.run.together else { return vec![self.clone()] };
         let given = shared.given.get_or_init(|| {
-            let wanted = shared.jobs.iter().filter(|job| !must_stop(job.stop_reason()));
+            let wanted = shared
+                .runs
+                .iter()
+                .filter(|run| !must_stop(self.job_of(run).and_then(|job| job.stop_reason())));
             let given: Vec<_> = wanted.cloned().collect();
-            given.iter().for_each(|job| job.run.call.with(|calls, id| calls.start(id)));
+            given.iter().for_each(|run| run.call.with(|calls, id| calls.start(id)));
             given
         });
-        shared.jobs.iter().for_each(|job| job.run.leave_place());
+        shared.runs.iter().for_each(|run| run.leave_place());
         self.runner.supervisor.offer_capacity();
-        given.clone()
+        given.iter().filter_map(|run| self.job_of(run)).collect()
+    }
+
+    /// The tasks of a call may be in several parts, and each has the runner of its own.
+    fn job_of(&self, run: &Arc<Run>) -> Option<Self> {
+        let crew = &self.runner.crew;
+        Some(Self::new(crew.runner(run.runner - crew.first)?, run.clone()))
     }
 
     /// Takes the ends of [those tasks](Job::gathered), each with the place of its task among them. Returns how the handler has to end.

@@ -1,5 +1,7 @@
 //! The state of a run of a claimed task.
 
+pub(super) mod together;
+
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -11,8 +13,8 @@ use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::task::{Options, Outcome};
 use tokio::sync::watch;
 
+use self::together::Together;
 use super::done::Done;
-use super::gather::Together;
 use super::hooks::{Change, DurableHooks, ResidentHooks};
 use super::step_observer::StepObserver;
 

@@ -114,6 +114,9 @@ impl PartSet {
             |index, change| parted.change(index, change),
         )
         .await?;
+        if self.link.client.engine.is_cluster() && found.parts.iter().all(Option::is_some) {
+            self.link.restore_copy(&self.directory).await;
+        }
         for (index, _) in found.parts.iter().enumerate().filter(|(_, part)| part.is_some()) {
             self.doubts.set(index, false);
         }

@@ -81,13 +81,26 @@ impl DirectoryLink {
             found = self.client.through_outages(|| self.read_or_create(wanted)) => found?,
             copy = self.copy_after_silence() => return Ok(copy),
         };
-        if found == *wanted
-            && let Err(error) =
-                time::within(time::after(SHARD_PATIENCE), "copying", self.write_copy(wanted)).await
-        {
-            tracing::debug!(stream = self.id.name, %error, "the number of parts has no copy yet");
+        if found == *wanted {
+            self.try_copying(self.write_copy(wanted)).await;
         }
         Ok(found)
+    }
+
+    /// To be called after a shard may have lost its data. A stream that was destroyed gets no copy.
+    #[boxed]
+    pub(super) async fn restore_copy(&self, wanted: &Directory) {
+        let restoring = async {
+            let is_lost = self.copy().read().await?.is_none() && self.read().await?.as_ref() == Some(wanted);
+            if is_lost { self.write_copy(wanted).await } else { Ok(()) }
+        };
+        self.try_copying(restoring).await;
+    }
+
+    async fn try_copying(&self, copying: impl Future<Output = Result<()>>) {
+        if let Err(error) = time::within(time::after(SHARD_PATIENCE), "copying", copying).await {
+            tracing::debug!(stream = self.id.name, %error, "the number of parts has no copy yet");
+        }
     }
 
     async fn write_copy(&self, wanted: &Directory) -> Result<()> {

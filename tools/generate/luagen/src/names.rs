@@ -36,7 +36,7 @@ impl Names {
             numbers!("", constants: MAX_PUBLISHED_BYTES MAX_UNPACKED_VALUES),
             numbers!("", constants: TOMBSTONE_MS EXPECTED_TOMBSTONE_MS FENCE_MS),
             numbers!("", alarm: MAX_ALARMS_PER_CALL),
-            numbers!("Policy.", policy: NO_LIMIT_MARKER FIELD_TAG RECORD_BYTES MAX_DECLARATION_MS IDLE_VISIT_MS DEFAULT_LOG_LEN),
+            numbers!("Policy.", policy: NO_LIMIT_MARKER FIELD_TAG RECORD_BYTES MAX_DECLARATION_MS RISING_AFTER_DESTROY_MS IDLE_VISIT_MS DEFAULT_LOG_LEN),
             numbers!("Policy.", policy: RELEASES_PER_MAX_AGE),
             numbers!("Format.", format: REQUIRED VERSION),
             numbers!("Map.", bridge: SKIPPED),

@@ -6,8 +6,8 @@ use bytes::Bytes;
 use smol_str::SmolStr;
 
 use super::checkpoint::Stored;
-use super::control::budget::{DueHold, Spender};
-use super::control::hold::TimedHold;
+use super::metering::budget::{DueHold, Spender};
+use super::metering::hold::TimedHold;
 use super::records::{Account, Inbox, Member, Settings, State};
 use super::retention::Retention;
 use super::store::Table;
@@ -106,7 +106,7 @@ tagged! {
         Guarded(Guarded) = 42,
         /// A handler stores a page of its output.
         Append(Append) = 43,
-        /// Sets the encoded [`Rates`](super::control::budget::Rates) of a budget; empty ones remove it.
+        /// Sets the encoded [`Rates`](super::metering::budget::Rates) of a budget; empty ones remove it.
         Budget((SmolStr, Bytes)) = 44,
         /// Takes units from a budget, if they fit. [`Reply::Limited`] says that they never will.
         Spend(Spend) = 45,

@@ -148,13 +148,13 @@ named! {
     ledger = letter::LEDGER;
     /// The record with the [`Demand`](super::parts::grant::Demand) of the limit with this name.
     demand = letter::DEMAND;
-    /// The record, and the entry, with the [`Rates`](super::control::budget::Rates) of a budget.
+    /// The record, and the entry, with the [`Rates`](super::metering::budget::Rates) of a budget.
     budget = letter::BUDGET;
-    /// The row of the limits, and the entry, with each [`TimedHold`](super::control::hold::TimedHold) of the limit with this name.
+    /// The row of the limits, and the entry, with each [`TimedHold`](super::metering::hold::TimedHold) of the limit with this name.
     timed_holds = letter::TIMED_HOLDS;
 }
 
-/// The record with the [`Window`](super::control::budget::Window) of a budget: for one tenant, or for all.
+/// The record with the [`Window`](super::metering::budget::Window) of a budget: for one tenant, or for all.
 #[must_use]
 pub fn window(budget: &str, tenant: Option<&str>) -> Key {
     key(letter::WINDOW).name(budget).then([u8::from(tenant.is_some())]).then(tenant.unwrap_or_default())
@@ -415,7 +415,7 @@ pub mod part {
     pub const CLOSED: &[u8] = b"tf";
     /// The last [`BudgetWait`](crate::pool::inspect::why::BudgetWait).
     pub const BUDGET_WAIT: &[u8] = b"th";
-    /// With a fence: the [receipts](crate::pool::control::budget::Receipt) of steps that this run has left open.
+    /// With a fence: the [receipts](crate::pool::metering::budget::Receipt) of steps that this run has left open.
     pub const RECEIPTS: &[u8] = b"tl";
     /// The workers that could not read the task.
     pub const DECLINED: &[u8] = b"td";

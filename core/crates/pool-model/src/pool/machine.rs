@@ -14,7 +14,6 @@ mod dead_letters;
 mod durable;
 mod ends;
 mod import;
-mod output;
 mod parts;
 mod produce;
 mod residents;

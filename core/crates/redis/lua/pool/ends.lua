@@ -63,7 +63,12 @@ function machine.end_run(state, id, fence, ending, at, failures, lingers, value)
     machine.begin_again(task, value)
   elseif ending == <Ending.Held> then
     machine.uncount_start(task)
+    local since = task.since
     machine.requeue(task, 0, <State.Delayed>)
+    if not ENDED[task.state] then
+      task.since = since
+      save(task)
+    end
     machine.return_turn(task)
   elseif ending == <Ending.Requeue> and not has_failed then
     machine.requeue(task, at, <State.Delayed>)

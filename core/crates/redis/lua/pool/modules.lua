@@ -47,7 +47,7 @@ local lazy_modules = {
   --#lazy pool/dead_letters.lua
   --#lazy pool/durable/mailbox.lua
   --#lazy pool/parts/grants.lua
-  --#lazy pool/output.lua
+  --#lazy pool/durable/output.lua
   --#lazy pool/control/holds.lua
   --#lazy pool/control/budgets.lua
 }

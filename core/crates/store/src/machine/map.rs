@@ -28,7 +28,14 @@ pub(super) fn write(
     limits: MapLimits,
 ) -> Result<Verdict> {
     if request.write == Write::Destroy {
-        return Ok(destroy(tx, object, request));
+        let identity = Map::find(tx, object).ok().flatten().unwrap_or_default().identity();
+        let policy = PolicyRow::find(tx, object, identity);
+        let verdict = destroy(tx, object, request);
+        // A repeat leaves a newer incarnation alone.
+        if matches!(Map::find(tx, object), Ok(None)) {
+            policy.outlast_map(tx, object);
+        }
+        return Ok(verdict);
     }
     let (mut map, mut policy) = unexpired(tx, object)?;
     if map.head.generation != 0 {

@@ -3,7 +3,7 @@
 //! The row of an object that does not exist yet is a *declaration*. The first write takes it over.
 
 use ponos_model::alarm::time_for_declaration;
-use ponos_model::policy::{MAX_DECLARATION_MS, Policy, PolicyRecord};
+use ponos_model::policy::{MAX_DECLARATION_MS, Policy, PolicyRecord, RISING_AFTER_DESTROY_MS};
 
 use super::alarms;
 use super::tables::POLICIES;
@@ -60,6 +60,15 @@ impl PolicyRow {
 
     pub(super) fn delete(&self, tx: &mut Transaction<'_>, object: &Object) {
         self.replace(tx, object, None);
+    }
+
+    /// Keeps the rising revisions of a map that had this policy, and has just been destroyed.
+    pub(super) fn outlast_map(&self, tx: &mut Transaction<'_>, object: &Object) {
+        if self.record.policy.when_behind.is_some() {
+            let record = PolicyRecord::declared(Policy::default().with_rising_revisions());
+            let row = Row { owner: 0, declared_until: tx.now + RISING_AFTER_DESTROY_MS, record };
+            Self::find(tx, object, 0).replace(tx, object, Some(row));
+        }
     }
 
     /// Stores settings for an object that does not exist, and drops a row that no longer applies.

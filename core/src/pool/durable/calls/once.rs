@@ -15,8 +15,8 @@ use ponos_pool_model::pool::durable::replay::UNORDERED;
 use ponos_pool_model::pool::durable::replay::events::{CallEnd, Delivery};
 use ponos_pool_model::pool::wire::Wire;
 
+use crate::pool::durable::calls::origin::{TRY, Try};
 use crate::pool::durable::ordering::{OpenCall, Written, error_end};
-use crate::pool::durable::origin::{TRY, Try};
 use crate::pool::durable::records::Work;
 use crate::pool::durable::state::RunningFunction;
 use crate::pool::options::check_name;

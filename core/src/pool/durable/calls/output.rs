@@ -7,8 +7,8 @@ use ponos_pool_model::pool::output::writer::{Flush, TooLarge};
 use ponos_pool_model::pool::output::{MAX_OUTPUT_BYTES, MAX_PUBLISHED_BYTES};
 use tokio::sync::oneshot;
 
+use crate::pool::durable::calls::origin::Origin;
 use crate::pool::durable::ordering::Written;
-use crate::pool::durable::origin::Origin;
 use crate::pool::options::check_name;
 use crate::pool::shared::fenced;
 use crate::pool::worker::job::Job;

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use ponos_base::time;
 use ponos_model::hash;
+use ponos_pool_model::pool::checkpoint::MAX_CHECKPOINTS;
 use ponos_pool_model::pool::durable::replay::events::Event;
 use ponos_pool_model::pool::keys::{Fields, Key};
 use ponos_pool_model::pool::task::TokenSeed;
@@ -22,7 +23,13 @@ impl Job {
     /// key of a request inside [`Job::once`]. It has up to 32 ASCII characters.
     #[must_use]
     pub fn token_of(&self, name: &str) -> String {
-        self.runner.token_of(&self.run, &self.first_name(name))
+        let name = self.first_name(name);
+        let token = self.runner.token_of(&self.run, &name);
+        let with_token = &mut self.run.durable.names.lock().with_token;
+        if with_token.len() < MAX_CHECKPOINTS {
+            with_token.insert(name);
+        }
+        token
     }
 
     /// The seed for the tokens of a child. `None` while a worker may run it that would not use the seed.

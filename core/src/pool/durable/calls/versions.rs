@@ -21,7 +21,10 @@ impl Job {
     ///
     /// *Errors*: `Invalid` if another call has this name; `Suspended` and `Fenced` if this run is over. *Cost*: one round trip; none if it is stored.
     pub async fn is_new(&self, change: &str) -> Result<bool> {
-        let is_new = || (!self.run.journal().is_behind()).to_string();
+        let is_new = || {
+            let journal = self.run.journal();
+            (!journal.is_behind() && !journal.replay.is_before_last_error()).to_string()
+        };
         self.fixed_value(change, false, is_new).await.map_err(|error| error.at("job.is_new", self.kind()))
     }
 
@@ -89,10 +92,11 @@ impl Job {
             if self.run.durable.names.lock().earlier.get(name).is_some_and(|known| known == earlier) {
                 return Ok(());
             }
-            if self.run.journal().replay.has_begun(name) || self.names_of(earlier).iter().any(|it| it == name)
-            {
+            let has_token = self.run.durable.names.lock().with_token.contains(name);
+            let is_used = has_token || self.run.journal().replay.has_begun(name);
+            if is_used || self.names_of(earlier).iter().any(|it| it == name) {
                 return Err(Error::invalid(format!(
-                    "the name {} is in use: rename a call before you make it, and to a name of its own",
+                    "the name {} is in use: rename a call before you make it or take its token, and to a name of its own",
                     quoted(name)
                 )));
             }

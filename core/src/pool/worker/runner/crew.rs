@@ -22,7 +22,7 @@ pub(crate) struct Crew {
 }
 
 impl Crew {
-    pub(super) fn runner(&self, index: usize) -> Option<Arc<Runner>> {
+    pub(in crate::pool::worker) fn runner(&self, index: usize) -> Option<Arc<Runner>> {
         self.runners.get()?.get(index)?.upgrade()
     }
 

@@ -118,3 +118,10 @@ impl Limit {
         unpack(cell.get(NUMBERS..)?)
     }
 }
+
+/// The row of a limit that limits nothing. Release 0.4.0 knows no holds, but it obeys the time of a limit's next start.
+#[must_use]
+pub fn placeholder_limit() -> Bytes {
+    let bounds = Bounds { running: NEVER, waiting: NEVER, share: 1, ..Bounds::default() };
+    [&bounds.encode()[..], &pack(&Limit::default())].concat().into()
+}

@@ -14,10 +14,10 @@ use self::runs::{running, stuck, with_holders};
 use super::load::{Holders, Load};
 use crate::pool::activity::Notes;
 use crate::pool::checkpoint::{Checkpoint, CheckpointKind, awaited_by_timeout};
-use crate::pool::control::hold::TimedHold;
 use crate::pool::control::limit::Limit;
 use crate::pool::durable::mailbox::mailbox_of;
 use crate::pool::keys::letter;
+use crate::pool::metering::hold::TimedHold;
 use crate::pool::records::{Account, Bounds, Member, Routing, State, Task};
 use crate::pool::{NEVER, WorkerId, keys};
 

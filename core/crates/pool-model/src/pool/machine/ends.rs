@@ -38,7 +38,14 @@ impl Machine<'_> {
             Ending::Again if !task.head.cancelled => self.begin_again(task, &end.value),
             Ending::Held => {
                 self.uncount_start(&task);
+                let since = task.head.since;
                 self.requeue_in(task, 0, State::Delayed);
+                // It has waited all this time, so it also keeps its place if it is sent back again.
+                if let Some(mut task) = self.task(&*end.claim.id).filter(|task| !task.head.state.has_ended())
+                {
+                    task.head.since = since;
+                    self.save(&task);
+                }
                 self.return_turn(&end.claim.id);
             }
             Ending::Requeue if !has_failed => self.requeue_in(task, end.at, State::Delayed),

@@ -67,8 +67,6 @@ pub struct Writer {
     confirmed: u32,
     /// The chunks of earlier runs that this one has not passed yet.
     unreplayed: Range<usize>,
-    /// Whether this run has written outside of steps.
-    has_written_outside: bool,
     published: BTreeMap<SmolStr, Bytes>,
     has_new_output: bool,
     has_new_values: bool,
@@ -126,7 +124,6 @@ impl Writer {
         }
         let mut place = self.chunks.len();
         if !source.is_step {
-            self.has_written_outside = true;
             if self.replays(&source, &text) {
                 return Ok(());
             }
@@ -191,7 +188,7 @@ impl Writer {
 
     /// To be called when a run has got as far as it can. Discards what earlier runs have written outside of steps beyond its own text.
     pub fn end_replay(&mut self, journal: &Journal) {
-        if self.has_written_outside && !self.may_skip_rounds(journal) {
+        if !self.may_skip_rounds(journal) {
             let unreplayed = self.unreplayed.clone();
             self.discard(|index, source| !source.is_step && unreplayed.contains(&index));
         }

@@ -7,9 +7,10 @@ use bytes::Bytes;
 
 use super::source::Source;
 use crate::pool::command::Command;
-use crate::pool::control::hold::{holds_in, placeholder_limit};
+use crate::pool::control::limit::placeholder_limit;
 use crate::pool::keys::{self, letter};
 use crate::pool::machine::apply;
+use crate::pool::metering::hold::holds_in;
 use crate::pool::parts::Directory;
 use crate::pool::parts::balance::{Reading, Survey};
 use crate::pool::parts::grant::Ledger;

@@ -3,7 +3,7 @@
 use super::Value;
 use super::fields::{range, size};
 use crate::pool::command::{Reply, Synced};
-use crate::pool::control::hold::placeholder_limit;
+use crate::pool::control::limit::placeholder_limit;
 use crate::pool::inspect::tally::Tally;
 use crate::pool::records::{Account, Extension, Head, Inbox, Queue, Served};
 use crate::pool::wire::Wire;

@@ -7,11 +7,11 @@ use crate::pool::command::{
     Accept, Add, Claim, Claimed, Command, Declare, End, Import, Leave, Open, Post, Pushed, Receive, Record,
     Report, Resume, Row, Signal, Spent, Swept, Sync, Synced, Tick, Write,
 };
-use crate::pool::control::budget::{DueHold, Rates, Slot, Ticket, Window};
-use crate::pool::control::hold::TimedHold;
 use crate::pool::inspect::archive::{Archive, Archived};
 use crate::pool::inspect::attempts::Failure;
 use crate::pool::inspect::tally::Tally;
+use crate::pool::metering::budget::{DueHold, Rates, Slot, Ticket, Window};
+use crate::pool::metering::hold::TimedHold;
 use crate::pool::parts::grant::{Demand, Pace};
 use crate::pool::produce::origin::{DeadLetter, OnDead, Origin};
 use crate::pool::records::{

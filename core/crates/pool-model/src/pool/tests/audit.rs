@@ -9,9 +9,9 @@ use super::super::store::{Store, Table};
 use super::super::task::is_shadow;
 use super::super::traffic::Traffic;
 use super::super::wire::Wire;
-use crate::pool::control::hold::holds_in;
 use crate::pool::inspect::archive::{Archive, Archived};
 use crate::pool::inspect::tally::Tally;
+use crate::pool::metering::hold::{TimedHold, holds_in};
 
 pub(super) fn tasks(pool: &Traffic) -> Vec<Task> {
     let heads = pool.store.tables[Table::Records as usize].keys().filter_map(|key| key.strip_prefix(b"j"));
@@ -27,8 +27,10 @@ pub(super) fn is_paused(pool: &Traffic, task: &Task) -> bool {
     let mut names = limits_of(task).into_iter().chain([keys::POOL.to_vec()]);
     names.any(|name| {
         let holds = holds_in(pool.store.get(Table::Limits, &keys::timed_holds(&name)));
-        let is_held =
-            holds.iter().any(|hold| hold.covers(&task.spec.kind) && hold.blocks_until(pool.now).is_some());
+        // The task's own start has moved a hold on by its interval.
+        let blocks =
+            |hold: &TimedHold| hold.expires > pool.now && hold.next > pool.now * 1_000 + hold.interval;
+        let is_held = holds.iter().any(|hold| hold.covers(&task.spec.kind) && blocks(hold));
         is_held || pool.store.get(Table::Limits, &keys::pause(name)).is_some()
     })
 }

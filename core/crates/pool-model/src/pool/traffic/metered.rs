@@ -5,9 +5,9 @@ use bytes::Bytes;
 use super::Traffic;
 use crate::pool::NEVER;
 use crate::pool::command::{Append, Command, Settle, Spend};
-use crate::pool::control::budget::{Rates, Spender, Window};
-use crate::pool::control::hold::TimedHold;
 use crate::pool::keys;
+use crate::pool::metering::budget::{Rates, Spender, Window};
+use crate::pool::metering::hold::TimedHold;
 use crate::pool::records::State;
 use crate::pool::wire::Wire;
 

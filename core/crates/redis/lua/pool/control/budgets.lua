@@ -1,4 +1,4 @@
--- The twin of the model's machine/control/budgets.rs and control/budget.rs. A meter has the fields of its window.
+-- The twin of the model's machine/control/budgets.rs and metering/budget.rs. A meter has the fields of its window.
 
 local function end_of_slot(period)
   local length = max(1, math.ceil(period / <BUDGET_SLOTS>))

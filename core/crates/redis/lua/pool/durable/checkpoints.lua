@@ -150,7 +150,7 @@ function machine.suspend_run(task, at, seen)
   local has_seen_all = updates == summary.updates and count <= summary.count
   local is_due = at <= now or (task.deadline > 0 and task.deadline <= now)
   task.crashes = 0
-  if not has_seen_all or is_due or header.format ~= <FORMAT> then return machine.requeue(task, 0) end
+  if not has_seen_all or is_due or not upgrade(<UPGRADE_DELAY_MS>) then return machine.requeue(task, 0) end
   set_state(task, <State.Waiting>, min(at, <NEVER>))
   if task.spec.at_once > 1 and get(parts_of(task) .. '<Part.SHARES_KEY>') then release_key(task) end
 end

@@ -10,6 +10,8 @@ use super::journal::Journal;
 use super::saving::CEILING_LEAD_MS;
 use crate::PeerId;
 use crate::bulletin::Bulletin;
+use crate::commands::command::Missed;
+use crate::commands::stateful::{Applied, Failure};
 use crate::data::agreement::Ballot;
 use crate::data::record::Record;
 use crate::data::seen::Written;
@@ -44,6 +46,33 @@ struct WaitingCall {
     /// The uptime at the call, and the guess of the ring's time that its deadline is based on.
     uptime: u64,
     time: u64,
+}
+
+impl WaitingCall {
+    const fn patience(&mut self) -> Option<&mut u64> {
+        match &mut self.input {
+            Input::Call(.., options) => Some(&mut options.patience),
+            Input::Execute(.., patience) => Some(patience),
+            Input::Apply(apply) => Some(&mut apply.patience),
+            _ => None,
+        }
+    }
+
+    /// Its failure, when none of the `wanted` owners has been asked in time.
+    fn late_answer(&self, wanted: usize) -> Option<Output> {
+        Some(match &self.input {
+            Input::Call(number, ..) => {
+                Output::Reply(*number, Err(Unmet { acks: 0, wanted, why: Why::Late, maybe_applied: false }))
+            }
+            Input::Execute(number, ..) => Output::Results(*number, Err(Missed::Late(0, wanted))),
+            Input::Apply(apply) => Output::Applied(Applied {
+                call: apply.call,
+                ending: Err(Failure::NoMajority),
+                is_final: true,
+            }),
+            _ => return None,
+        })
+    }
 }
 
 impl Peer {
@@ -169,7 +198,7 @@ impl Peer {
             return Some(input);
         };
         match input {
-            Input::Call(..) => {
+            Input::Call(..) | Input::Execute(..) | Input::Apply(_) => {
                 restoring.calls.push(WaitingCall {
                     input,
                     uptime: self.timekeeper.uptime(),
@@ -205,15 +234,16 @@ impl Peer {
         let calls = disk.restoring.take().map(|restoring| restoring.calls).unwrap_or_default();
         let mut waiting = Vec::new();
         for mut call in calls {
-            let Input::Call(number, _, op, options) = &mut call.input else { continue };
             let waited = uptime - call.uptime;
-            if waited >= options.patience {
+            let Some(patience) = call.patience() else { continue };
+            if waited >= *patience {
                 let wanted = majority(view.oldest().sizes().copies.min(view.oldest().members().len()));
-                let unmet = Unmet { acks: 0, wanted, why: Why::Late, maybe_applied: false };
-                self.out.push(Output::Reply(*number, Err(unmet)));
+                self.out.extend(call.late_answer(wanted));
             } else if is_restored {
-                options.patience -= waited;
-                move_deadline(op, call.time, self.now.time);
+                *patience -= waited;
+                if let Input::Call(_, _, op, _) = &mut call.input {
+                    move_deadline(op, call.time, self.now.time);
+                }
                 self.take_input(call.input);
             } else {
                 waiting.push(call);

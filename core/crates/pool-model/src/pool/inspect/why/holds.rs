@@ -6,7 +6,7 @@ use ponos_model::why::{WaitCause, Why, rounded};
 use smol_str::SmolStr;
 
 use super::LimitStatus;
-use crate::pool::control::hold::TimedHold;
+use crate::pool::metering::hold::TimedHold;
 use crate::pool::records::Task;
 use crate::pool::wire::structs;
 

@@ -1,13 +1,13 @@
-//! The commands of [budgets](crate::pool::control::budget). They name no task, because a pool with parts has its budgets in one part.
+//! The commands of [budgets](crate::pool::metering::budget). They name no task, because a pool with parts has its budgets in one part.
 
 use bytes::Bytes;
 use smol_str::SmolStr;
 
 use crate::pool::NEVER;
 use crate::pool::command::{Settle, Spend, Spent};
-use crate::pool::control::budget::{DueHold, MAX_UNITS, Meter, Rates, Ticket, Window};
 use crate::pool::keys::{self, Timer};
 use crate::pool::machine::{DONE, Machine, NOT_FOUND, Reply};
+use crate::pool::metering::budget::{DueHold, MAX_UNITS, Meter, Rates, Ticket, Window};
 use crate::pool::wire::Wire;
 
 impl Machine<'_> {

@@ -1,11 +1,12 @@
-//! [Holds](crate::pool::control::hold) in the claim. A hold blocks its limit, as a rate does.
+//! [Holds](crate::pool::metering::hold) in the claim. A hold blocks its limit, as a rate does.
 
 use bytes::Bytes;
 
 use crate::pool::constants::PACE_SLACK_MICROS;
-use crate::pool::control::hold::{TimedHold, holds_in, placeholder_limit};
+use crate::pool::control::limit::placeholder_limit;
 use crate::pool::keys::{self, Timer};
 use crate::pool::machine::{DONE, Machine, Reply, Table, include};
+use crate::pool::metering::hold::{TimedHold, holds_in};
 use crate::pool::records::{Account, Task};
 use crate::pool::wire::Wire;
 

@@ -14,7 +14,7 @@ use crate::pool::checkpoint::{
 use crate::pool::command::{End, Guarded, Record, Signal};
 use crate::pool::durable::mailbox::renumber;
 use crate::pool::keys::{self, Fields, part};
-use crate::pool::machine::{CONFLICT, DONE, FENCED, FORMAT, Machine, NOT_FOUND, Reply, UPGRADE_DELAY_MS};
+use crate::pool::machine::{CONFLICT, DONE, FENCED, Machine, NOT_FOUND, Reply, UPGRADE_DELAY_MS};
 use crate::pool::records::{State, Task};
 use crate::pool::task::updates_of;
 use crate::pool::wire::Wire;
@@ -169,7 +169,8 @@ impl Machine<'_> {
             .is_some_and(|seen| seen.updates == summary.updates && seen.count <= summary.count);
         let is_due = end.at <= self.now || (1..=self.now).contains(&task.head.deadline);
         task.head.crashes = 0;
-        if !has_seen_all || is_due || self.header.format != FORMAT {
+        // A diverged workflow may be the first task of its pool that waits.
+        if !has_seen_all || is_due || !self.upgrade(UPGRADE_DELAY_MS) {
             return self.requeue(task, 0);
         }
         self.set_state(&mut task, State::Waiting, end.at.min(NEVER), 0);

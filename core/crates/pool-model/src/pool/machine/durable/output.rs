@@ -1,14 +1,14 @@
 //! Stores the pages of a task's [output](crate::pool::output), and its published values.
 
-use super::{DONE, FENCED, Machine, Notice, Reply};
 use crate::pool::command::Append;
 use crate::pool::keys::{self, Fields, part};
+use crate::pool::machine::{DONE, FENCED, Machine, Notice, Reply};
 use crate::pool::output::{page_part, pages_part};
 use crate::pool::records::State;
 use crate::pool::wire::Wire;
 
 impl Machine<'_> {
-    pub(super) fn append(&mut self, append: &Append) -> Reply {
+    pub(crate) fn append(&mut self, append: &Append) -> Reply {
         let Some(mut task) = self.claimed(&append.claim, State::Running) else { return FENCED };
         let page = page_part(append.generation, append.number);
         let generation: Option<u32> = self.record(&keys::parts(&task).then(part::OUTPUT_GENERATION));

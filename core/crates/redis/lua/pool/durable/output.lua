@@ -1,4 +1,4 @@
--- The twin of the model's machine/output.rs.
+-- The twin of the model's machine/durable/output.rs.
 
 commands[<Command.Append>] = function(command)
   local id, fence, generation, page_number, page, published = read('<Arguments.Append>', command, <Offset.BEHIND_TAG>)

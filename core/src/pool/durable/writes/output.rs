@@ -21,7 +21,7 @@ use crate::pool::worker::runner::Runner;
 const FLUSH_INTERVAL: Duration = Duration::from_millis(100);
 
 impl Run {
-    pub(super) fn has_output(&self) -> bool {
+    pub(in crate::pool::durable) fn has_output(&self) -> bool {
         !self.output().is_unused()
     }
 }
@@ -29,7 +29,7 @@ impl Run {
 impl Runner {
     /// Reads what earlier runs have written, and discards what this one will write again.
     #[boxed]
-    pub(super) async fn load_output(&self, run: &Run) -> Result<()> {
+    pub(in crate::pool::durable) async fn load_output(&self, run: &Run) -> Result<()> {
         let shared = &self.pool.shared;
         let first = Pages { order: run.task.head.order, ..Pages::default() };
         let (found, published) =
@@ -41,7 +41,7 @@ impl Runner {
     }
 
     /// Has the changes stored: the first at once, and later ones at intervals.
-    pub(super) fn flush_output_soon(self: &Arc<Self>, run: &Arc<Run>) {
+    pub(in crate::pool::durable) fn flush_output_soon(self: &Arc<Self>, run: &Arc<Run>) {
         let mut is_flushing = run.durable.is_flushing_output.lock();
         if *is_flushing || !run.output().has_changes() {
             return;
@@ -60,7 +60,7 @@ impl Runner {
 
     /// Returns when the engine has all changes so far. The caller must not be cancelled meanwhile.
     #[boxed]
-    pub(super) async fn flush_output(&self, run: &Run, flush: Flush) -> Result<()> {
+    pub(in crate::pool::durable) async fn flush_output(&self, run: &Run, flush: Flush) -> Result<()> {
         let mut has_lost_page = run.durable.has_lost_page.lock().await;
         if *has_lost_page {
             return Err(fenced());
@@ -77,7 +77,11 @@ impl Runner {
 
     /// Stores the output that comes before a command. Returns what `Writer::confirm` gets once the command is applied.
     #[boxed]
-    pub(super) async fn flush_output_before(&self, run: &Run, command: &Command) -> Result<u32> {
+    pub(in crate::pool::durable) async fn flush_output_before(
+        &self,
+        run: &Run,
+        command: &Command,
+    ) -> Result<u32> {
         if let Some(record) = command.record() {
             let chunks = run.output().mark_checkpoint(record);
             return self.flush_output(run, Flush::Changes).await.map(|()| chunks);
@@ -90,7 +94,11 @@ impl Runner {
 
     /// Stores the last output of a run.
     #[boxed]
-    pub(super) async fn close_output(&self, run: &Run, conclusion: Conclusion) -> Conclusion {
+    pub(in crate::pool::durable) async fn close_output(
+        &self,
+        run: &Run,
+        conclusion: Conclusion,
+    ) -> Conclusion {
         let mut flush = Flush::Changes;
         match conclusion.outcome {
             Outcome::Done(_) | Outcome::Open(_) => return self.end_behind_output(run, conclusion).await,

@@ -3,10 +3,6 @@
 use bytes::Bytes;
 use smol_str::SmolStr;
 
-use crate::pool::NEVER;
-use crate::pool::control::limit::Limit;
-use crate::pool::pack::pack;
-use crate::pool::records::Bounds;
 use crate::pool::wire::{Wire, structs};
 
 structs! {
@@ -53,11 +49,4 @@ impl TimedHold {
 #[must_use]
 pub fn holds_in(row: Option<Bytes>) -> Vec<TimedHold> {
     row.and_then(Wire::decode).unwrap_or_default()
-}
-
-/// The row of a limit that limits nothing. Release 0.4.0 knows no holds, but it obeys the time of a limit's next start.
-#[must_use]
-pub fn placeholder_limit() -> Bytes {
-    let bounds = Bounds { running: NEVER, waiting: NEVER, share: 1, ..Bounds::default() };
-    [&bounds.encode()[..], &pack(&Limit::default())].concat().into()
 }
