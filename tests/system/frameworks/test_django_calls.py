@@ -218,6 +218,18 @@ def test_a_cancel_fails_a_waiting_task_and_ignores_one_that_is_gone(story):
     """) == ["FAILED"]
 
 
+def test_a_cancel_reaches_a_task_that_waits_for_the_commit(story):
+    assert story("""
+        with app.open_sync().pool.work({"shop.tasks.nothing": lambda job: None}):
+            with transaction.atomic():
+                cancelled, other = tasks.nothing.enqueue(), tasks.nothing.enqueue()
+                tasks.nothing.get_backend().cancel(cancelled.id)
+            pool.task(other.id).result()
+        cancelled.refresh()
+        print(cancelled.status, cancelled.attempts)
+    """) == ["FAILED 0"]
+
+
 def test_each_test_begins_with_an_empty_store_and_can_run_its_tasks(story):
     run(sys.executable, "manage.py", "test", "shop.tests.Isolated", "shop.tests.WelcomeTest")
 

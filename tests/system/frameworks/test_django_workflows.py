@@ -142,6 +142,28 @@ def test_only_a_message_to_a_task_that_misses_the_transaction_is_warned_of(datab
     assert "STATE cancelled" in after
 
 
+CANCELS_ITS_OWN_TASK = """
+from django.db import transaction
+from shop.tasks import welcome
+
+with transaction.atomic():
+    result = welcome.enqueue(1)
+    try:
+        welcome.get_backend().cancel(result.id)
+    except transaction.TransactionManagementError as error:
+        print(error)
+welcome.get_backend().cancel(result.id)
+result.refresh()
+print("STATUS", result.status)
+"""
+
+
+def test_a_cancel_is_refused_until_the_transaction_of_its_task_has_committed(database):
+    printed = manage("shell", "--command", CANCELS_ITS_OWN_TASK)
+    assert "cannot be cancelled within the transaction" in printed
+    assert "STATUS FAILED" in printed
+
+
 def test_a_url_that_the_program_assigns_stays(database):
     manage("shell", "--command", ASSIGNS_A_URL)
     assert database.sql("SELECT count(*) FROM pg_namespace WHERE nspname = 'ponos'") == "0"

@@ -32,6 +32,7 @@ from .options import BackendOptions, read_options
 from .project_app import ProjectApp
 from .results import read_result, update
 from .stored import PRIORITY_OFFSET, Call, as_json, kind_of
+from .uncommitted import Inserted, Unsent, cancel_uncommitted
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -129,7 +130,7 @@ class PonosBackend(BaseTaskBackend):
         if (prepared := pool._prepare(kind, call.to_json(), options)) is not None:
             task_id, send = prepared
             update(result, id=task_id or result.id)
-            _after_commits(partial(self._store, result, send))
+            _after_commits(partial(self._store, result, Unsent(result.id, send, self.cancel).send))
 
     def _store_in(
         self, database: str, result: TaskResult[..., Any], kind: str, call: Call, options: TaskOptions
@@ -138,7 +139,7 @@ class PonosBackend(BaseTaskBackend):
         statement = self._pool().enqueue_statement(kind, call.to_json(), **options)
         update(result, id=sync.submit(connection, statement))
         if connection.in_atomic_block:
-            connection.on_commit(partial(self._announce, result))
+            connection.on_commit(Inserted(result.id, connection, partial(self._announce, result)).announce)
         else:  # Django does not tell of a manual commit
             self._announce(result)
 
@@ -161,11 +162,14 @@ class PonosBackend(BaseTaskBackend):
 
     def cancel(self, result_id: str) -> None:
         """Cancels a task, which is then `FAILED`. A running function is stopped only in a worker with `--processes`: else it may succeed.
-        It does nothing if the task has ended, or is not kept any more.
+        It does nothing if the task has ended, or is not kept any more. One that waits for a commit in this process is stored as cancelled.
 
-        Errors: `InvalidError` for what is no id; `TimeoutError` and `UnavailableError` of Ponos.
+        Errors: `InvalidError` for what is no id; `TimeoutError` and `UnavailableError` of Ponos; with the option `database`,
+        Django's `TransactionManagementError` within the `atomic()` that has added the task.
         Cost: one round trip.
         """
+        if cancel_uncommitted(str(result_id)):
+            return
         with suppress(ConflictError, NotFoundError):
             self._pool().task(str(result_id)).cancel()
 
