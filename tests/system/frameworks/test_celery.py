@@ -17,6 +17,7 @@ DIFFERENCES = {
         [None, "SUCCESS", "('after_return', 'SUCCESS', None)"],
         ["InvalidError", "FAILURE", "('after_return', 'FAILURE', None)"],
     ),
+    "story_queue_of_an_unused_task": ("celery", "mails"),
     "story_revoke_of_a_running_task": ([1, 0], [2, 1]),
     "story_unknown_task": ("FAILURE", "PENDING"),
 }

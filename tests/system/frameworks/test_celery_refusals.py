@@ -1,14 +1,19 @@
 """`ponos.celery` refuses what it lacks by name, with its equivalent."""
 
 import importlib
+import re
 import subprocess
 import sys
+from functools import partial
 
 import pytest
+from celery_systems import CELERY
 from ponos.celery import Celery, Task, chain, chord, group, shared_task
 from ponos.celery.exceptions import ImproperlyConfigured, Reject, Unsupported
+from ponos.celery.handler import run
 from ponos.celery.schedules import crontab, solar
-from ponos_testing.waiting import HANG_SECONDS
+from ponos.celery.worker import PLAN
+from ponos_testing.waiting import HANG_SECONDS, until
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -51,6 +56,80 @@ def test_an_option_is_refused_wherever_it_is_given(app, option, value, advice):
     assert not app.ponos.open_sync().pool.find().tasks
 
 
+@pytest.mark.parametrize("option", ["queue", "expires", "time_limit"])
+def test_an_option_of_a_retry_is_refused_as_soon_as_it_is_known(app, option):
+    with pytest.raises(Unsupported, match=f"retry with {option}.*new task"):
+        app.task(autoretry_for=(OSError,), retry_kwargs={option: 1})(nothing)
+    with pytest.raises(Unsupported, match=f"retry with {option}.*new task"):
+        app.task(nothing).retry(**{option: 1})
+
+
+class Moving(Task):
+    def apply_async(self, *args, **options):
+        return super().apply_async(*args, **options | {"queue": "other"})
+
+
+class Holding(Task):
+    def apply_async(self, *args, **options):
+        pass
+
+
+class Restating(Task):
+    def on_success(self, *_):
+        self.update_state(state="LATE")
+
+
+class Repeating(Task):
+    def on_success(self, *_):
+        self.retry()
+
+
+@pytest.mark.parametrize(
+    ("base", "retries", "message"),
+    [
+        (Moving, True, "changes the queue of a retry"),
+        (Holding, True, "holds back a retry"),
+        (Restating, False, "update_state in a hook"),
+        (Repeating, False, "retry of a task that has succeeded"),
+    ],
+)
+def test_a_worker_refuses_what_the_pool_cannot_do_for_a_base(app, caplog, base, retries, message):
+    task = app.task(lambda self: retries and self.retry(), name="based", base=base, bind=True)
+    with app.ponos.open_sync().pool.work({"based": partial(run, task, "celery")}):
+        app.send_task("based")
+        until(lambda: message in caplog.text, "the refusal")
+
+
+def test_a_worker_refuses_a_queue_that_may_not_be_created(app, monkeypatch):
+    monkeypatch.setenv(PLAN, "")
+    monkeypatch.delenv("DJANGO_SETTINGS_MODULE", raising=False)
+    app.conf.task_create_missing_queues = False
+    with pytest.raises(ImproperlyConfigured, match="queue=mails"):
+        app.__ponos_worker__("refusals:app", ["mails"])
+
+
+REGISTERS = """
+from decimal import Decimal
+from fractions import Fraction
+from kombu.utils.json import register_type
+from ponos.celery import Celery
+
+register_type(Fraction, "fraction", str, Fraction)
+app = Celery(broker="memory://")
+app.send_task("any", [Decimal(1)])
+try:
+    app.send_task("any", [Fraction(1)])
+except Exception as error:
+    print(repr(error))
+"""
+
+
+def test_a_type_that_is_registered_with_kombu_is_refused(tmp_path):
+    assert re.match(
+        "Unsupported.*register_type.*Fraction", CELERY.run(tmp_path, "memory://", "-c", REGISTERS)
+    )
+
+
 CALLS = [
     (lambda task: chain(task.s()), "chain: .*after"),
     (lambda task: task.s() | task.s(), "chain: .*workflow"),
@@ -60,7 +139,15 @@ CALLS = [
     (lambda task: task.s().on_error(task.s()), "on_error: .*workflow"),
     (lambda task: task.chunks([], 2), "chunks: .*enqueue_many"),
     (lambda task: task.apply_async(routing_key="a"), "routing_key: give a queue"),
-    (lambda task: task.request.root_id, "root_id: .*headers"),
+    (
+        lambda task: (
+            task.app.task(lambda: task.app.tasks["eta"].request.get("eta"), name="eta").apply().get()
+        ),
+        "request.eta: .*headers",
+    ),
+    (lambda task: task.app.send_task("any", [task.s()]), "signature as an argument.*send_task"),
+    (lambda task: task.apply().get(on_message=print), "on_message: .*state"),
+    (lambda task: task.update_state("other", "PROGRESS"), "update_state of another task"),
     (lambda task: task.app.control.inspect(), "control.inspect: .*dashboard"),
     (lambda task: task.app.worker_main(), "worker_main: .*ponos worker"),
     (lambda task: task.AsyncResult("a").get(), "result_backend"),

@@ -18,7 +18,9 @@ from .current import Proxy, current
 from .declaring import check_task, make_task, name_of
 from .exceptions import ImproperlyConfigured
 from .refusals import refuse, refuse_attribute
+from .request import innermost_attempt, request_of
 from .result import AsyncResult
+from .retrying import accept_retry, is_retry_of
 from .settings import Settings
 from .task import Task, uuid
 from .worker import prepare
@@ -245,10 +247,14 @@ class Celery:
 
         Errors: `Unsupported` for any other option; `EncodeError`; those of `Pool.enqueue`.
         """
+        task, args, kwargs = self._find(name), args or (), kwargs or {}
+        if is_retry_of(request := request_of(task), options):
+            accept_retry(request, args, kwargs, options)
+            return self.AsyncResult(request.id or uuid())
         self._check_broker()
-        kind, payload, of_pool = translate(
-            self.conf, name, self._find(name), args or (), kwargs or {}, options
-        )
+        kind, payload, of_pool = translate(self.conf, name, task, args, kwargs, options)
+        if (parent := innermost_attempt()) is not None:
+            payload |= {"parent_id": parent.id, "root_id": parent.root_id or parent.id}
         task_id = str(options.get("task_id") or uuid())
         of_pool |= {"task_id": task_id, "reuse_id": True}
         added = self.ponos.open_sync().pool.enqueue(kind, payload | {"id": task_id}, **of_pool)

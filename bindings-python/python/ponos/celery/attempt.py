@@ -10,7 +10,7 @@ from typing import Any
 from .. import log_text
 from . import states
 from .exceptions import Ignore
-from .request import Context, serving
+from .request import Context, Run, attempting
 from .result import EagerResult
 
 _log = log_text.logger("ponos.worker")
@@ -41,33 +41,49 @@ class ExceptionInfo:
         return self.traceback
 
 
-def attempt(task: Any, request: Context, write: Callable[[Any], Any], *, throws: bool = False) -> Any:
-    """Returns what `write` makes of the result. If it raises and `request.retry` is set, the task has asked for a retry.
+class Store:
+    """Learns the outcome of an attempt before its hooks do. This one keeps nothing, as befits an eager call."""
+
+    def success(self, result: Any) -> None:
+        """If it raises, the task fails."""
+
+    def failure(self, state: str, error: BaseException) -> None:
+        """The state is `RETRY` or `FAILURE`."""
+
+
+def attempt(task: Any, request: Context, store: Store, *, throws: bool = False) -> Any:
+    """Returns the result. If it raises and the run of the request has a `retry`, the task has asked for one.
 
     With `throws`, an exception passes no hook.
     """
     request.called_directly = False
+    run = request._run
     call = request.id, request.args, request.kwargs
-    with serving(task, request):
+    with attempting(task, request):
         try:
             task.before_start(*call)
             request._awaits_call = True
             result = task(*request.args, **request.kwargs)
-            if request.retry is not None:
-                raise request.retry
-            written = write(result)
+            if run.retry is not None:
+                raise run.retry
+            store.success(result)
         except Exception as error:
             if throws or isinstance(error, Ignore):
                 raise
-            if request.retry is not None:
-                _call_hook(request, task.on_retry, request.retry.exc, *call, ExceptionInfo(request.retry))
+            if run.retry is not None:
+                run.outcome = states.RETRY
+                store.failure(states.RETRY, run.retry.exc or run.retry)
+                _call_hook(request, task.on_retry, run.retry.exc, *call, ExceptionInfo(run.retry))
             else:
+                run.outcome = states.FAILURE
+                store.failure(states.FAILURE, error)
                 _call_hook(request, task.on_failure, error, *call, ExceptionInfo(error))
                 _call_hook(request, task.after_return, states.FAILURE, error, *call, None)
             raise
+        run.outcome = states.SUCCESS
         _call_hook(request, task.on_success, result, *call)
         _call_hook(request, task.after_return, states.SUCCESS, result, *call, None)
-    return written
+    return result
 
 
 def _call_hook(request: Context, hook: Callable[..., object], *args: object) -> None:
@@ -84,15 +100,14 @@ def run_eagerly(task: Any, request: Context, *, throws: bool) -> EagerResult:
     """Runs a task here, and its retries at once."""
     while True:
         try:
-            result = attempt(task, request, lambda result: result, throws=throws)
+            result = attempt(task, request, Store(), throws=throws)
         except Ignore:
             return EagerResult(request.id, None, states.IGNORED)
         except Exception as error:
             if throws:
                 raise
-            if request.retry is None:
+            if request._run.next_call is None:
                 return EagerResult(request.id, error, states.FAILURE, ExceptionInfo(error).traceback)
         else:
             return EagerResult(request.id, result, states.SUCCESS)
-        request.retries += 1
-        request.retry = None
+        request = request._with(**request._run.next_call, _run=Run(max_retries=request._run.max_retries))

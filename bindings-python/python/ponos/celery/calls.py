@@ -9,18 +9,21 @@ from typing import Any
 from .. import TaskOptions
 from . import payloads
 from .refusals import check_value
-from .routes import kind_of, name_of_queue, routed_queue
+from .routes import kind_of, queue_of
 from .settings import Settings
 
 _OPTIONS = {"countdown", "eta", "expires", "headers", "ignore_result", "queue", "task_id", "time_limit"}
 
 #: The options that tune how Celery reaches its broker, or what it shows.
-_NEEDLESS = {"add_to_parent", "argsrepr", "kwargsrepr", "retry", "retry_policy", "shadow"}
+NEEDLESS_OPTIONS = {"add_to_parent", "argsrepr", "kwargsrepr", "retry", "retry_policy", "shadow"}
+
+#: The options that the worker reads from the payload.
+_STORED = ("headers", "ignore_result", "time_limit")
 
 
 def check_options(options: Mapping[str, Any]) -> None:
     """Refuses the options of a call that have no translation."""
-    for name in options.keys() - _OPTIONS - _NEEDLESS:
+    for name in options.keys() - _OPTIONS - NEEDLESS_OPTIONS:
         check_value(f"the option {name}", name, options[name])
 
 
@@ -34,14 +37,9 @@ def translate(
 ) -> tuple[str, Any, TaskOptions]:
     """`task` is `None` if this program knows only its name."""
     check_options(options)
-    queue = (
-        options.get("queue")
-        or getattr(task, "queue", None)
-        or routed_queue(conf.task_routes, name, args, kwargs, task)
-        or conf.task_default_queue
-    )
+    queue = queue_of(conf, name, task, args, kwargs, options)
     payload = {"args": list(args), "kwargs": dict(kwargs)}
-    payload |= {key: options[key] for key in ("headers", "ignore_result") if options.get(key) is not None}
+    payload |= {key: options[key] for key in _STORED if options.get(key) is not None}
     of_pool = TaskOptions()
     if options.get("countdown"):
         of_pool["delay"] = options["countdown"]
@@ -51,7 +49,7 @@ def translate(
         of_pool["expires"] = seconds_until(expires)
     if options.get("time_limit"):
         of_pool["time_limit"] = options["time_limit"]
-    return kind_of(name_of_queue(queue), name), payloads.write(payload), of_pool
+    return kind_of(queue, name), payloads.write(payload), of_pool
 
 
 def seconds_until(when: float | timedelta | datetime | str) -> float:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NoReturn
 
 from .refusals import refuse, refuse_attribute, refusing
 
@@ -34,6 +34,9 @@ class Signature:
     """Whether it ignores further arguments."""
 
     __or__ = __ror__ = refusing("chain")
+
+    def __json__(self) -> NoReturn:
+        refuse("a signature as an argument or a result", "signature as a value")
 
     if not TYPE_CHECKING:  # a type checker still finds misspelt names
 
@@ -65,23 +68,31 @@ class Signature:
         self, args: Sequence[Any] | None = None, kwargs: Mapping[str, Any] | None = None, **options: Any
     ) -> Any:
         """See `Task.apply`."""
-        return self.type.apply(*self._merged(args, kwargs), **options)
+        return self.type.apply(*self._merged(args, kwargs), **(self.options | options))
 
-    def set(self, **options: Any) -> Signature:
+    def set(self, immutable: bool | None = None, **options: Any) -> Signature:
         """Adds options of `apply_async`."""
+        self.immutable = self.immutable if immutable is None else immutable
         self.options |= options
         return self
 
-    def clone(self) -> Signature:
-        """A copy with options of its own."""
-        return replace(self, options=self.options.copy())
+    def clone(
+        self, args: Sequence[Any] | None = None, kwargs: Mapping[str, Any] | None = None, **options: Any
+    ) -> Signature:
+        """A copy with further arguments and options. These arguments come before its own."""
+        all_args, all_kwargs = self._merged(args, kwargs)
+        return replace(self, args=tuple(all_args), kwargs=dict(all_kwargs), options=self.options | options)
 
 
 def signature(
-    task: Any, args: Sequence[Any] = (), kwargs: Mapping[str, Any] | None = None, **options: Any
+    task: Any,
+    args: Sequence[Any] = (),
+    kwargs: Mapping[str, Any] | None = None,
+    options: Mapping[str, Any] | None = None,
+    **more: Any,
 ) -> Signature:
     """The signature of a call of this task."""
     if isinstance(task, str):
         refuse("a signature of a name", "signature")
-    immutable = bool(options.pop("immutable", False))
-    return Signature(task, args or (), kwargs or {}, options.pop("options", {}) | options, immutable)
+    immutable = bool(more.pop("immutable", False))
+    return Signature(task, args or (), kwargs or {}, {**(options or {}), **more}, immutable)

@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from .refusals import check_value
+from .retrying import check_retry_options
 from .task import Task
 
 #: The options that only tune Celery's own bookkeeping and logs.
@@ -15,9 +16,12 @@ _NEEDLESS = ("lazy", "shared", "throws", "trail")
 #: The attributes of a class of tasks that would have an effect in Celery.
 _CHECKED_ATTRIBUTES = (
     "acks_late",
+    "compression",
+    "exchange",
     "priority",
     "rate_limit",
     "reject_on_worker_lost",
+    "routing_key",
     "serializer",
     "soft_time_limit",
 )
@@ -49,6 +53,7 @@ def check_task(task: Task) -> None:
     """Refuses the options that a class of tasks has as attributes."""
     for option in _CHECKED_ATTRIBUTES:
         check_value(f"the option {option}", option, getattr(task, option, None), f" of {task.name}")
+    check_retry_options(task.retry_kwargs or {}, f" in the retry_kwargs of {task.name}")
     if inspect.iscoroutinefunction(task.run):
         raise TypeError(
             f"{task.name} is an async function, which Celery does not await: declare it with @app.ponos.task"

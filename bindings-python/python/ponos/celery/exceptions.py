@@ -21,6 +21,10 @@ class EncodeError(CeleryError, TypeError):
     """An argument or a result is not JSON."""
 
 
+class QueueNotFound(CeleryError, KeyError):
+    """A queue is not in `task_queues`, and `task_create_missing_queues` is off."""
+
+
 class Retry(CeleryError):
     """What `Task.retry` raises."""
 

@@ -12,7 +12,8 @@ from decimal import Decimal
 from typing import Any
 from uuid import UUID
 
-from .exceptions import EncodeError, TaskError
+from .exceptions import EncodeError, TaskError, Unsupported
+from .refusals import refuse
 
 _TYPE, _VALUE = "__type__", "__value__"
 
@@ -28,7 +29,7 @@ _TAGGED: dict[str, tuple[type, Callable[[Any], str], Callable[[str], object]]] =
 
 
 def write(value: object) -> Any:
-    """A value as plain JSON. Raises `EncodeError` if it has no such form."""
+    """A value as plain JSON. Raises `EncodeError` if it has no such form, and `Unsupported` if it has one only in Celery."""
     try:
         written = json.loads(
             json.dumps(value, default=_tagged), parse_constant=lambda text: {_TYPE: "float", _VALUE: text}
@@ -44,10 +45,20 @@ def _tagged(value: Any) -> object:
     # A lazy translation of Django.
     if isinstance(value, getattr(sys.modules.get("django.utils.functional"), "Promise", ())):
         return str(value)
+    _check_registered(value)
     for tag, (kind, to_text, _) in _TAGGED.items():
         if isinstance(value, kind):
             return {_TYPE: tag, _VALUE: to_text(value)}
     raise TypeError(f"an object of type {type(value).__name__} is not JSON serializable")
+
+
+def _check_registered(value: object) -> None:
+    """Refuses a value that the program has given a form of its own with Kombu's `register_type`."""
+    registered = getattr(sys.modules.get("kombu.utils.json"), "_encoders", {})
+    for kind, (tag, _) in registered.items():
+        # Kombu itself registers those that have a tag here.
+        if isinstance(value, kind) and not (tag in _TAGGED and _TAGGED[tag][0] is kind):
+            refuse(f"Kombu's register_type, which {type(value).__name__} needs", "register_type")
 
 
 def read(written: Any) -> Any:
@@ -67,7 +78,7 @@ def write_error(error: BaseException) -> list[Any]:
     """The module, the name and the arguments of an exception."""
     try:
         arguments = write(error.args)
-    except EncodeError:
+    except (EncodeError, Unsupported):
         arguments = [repr(each) for each in error.args]
     return [type(error).__module__, type(error).__qualname__, arguments]
 

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import json
 import time
+from collections.abc import Callable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from .. import ConflictError, NotFoundError, PonosError, TaskInfo, errors, sync
+from .. import ConflictError, NotFoundError, TaskInfo, errors, sync
 from . import payloads, states
 from .current import current
 from .exceptions import TaskError, TaskRevokedError, TimeoutError, Unsupported
-from .refusals import refuse_attribute, refusing
+from .refusals import check_value, refuse_attribute, refusing
 
 #: How often `get` asks for a task that is not stored yet, in seconds.
 _POLL_SECONDS = 0.1
@@ -62,13 +63,15 @@ class AsyncResult:
                 return *_read_done(task.result()), None
         except NotFoundError:
             return states.PENDING, None, None
-        return *self._read_unfinished(info), info.error
+        report = _report_of(info)
+        if _is_ending(info, report):
+            return report["outcome"], _error_of(report, report["traceback"]), report["traceback"]
+        return *self._read_unfinished(info, report), info.error
 
-    def _read_unfinished(self, info: TaskInfo) -> tuple[str, Any]:
+    def _read_unfinished(self, info: TaskInfo, report: dict[str, Any]) -> tuple[str, Any]:
         if info.state == "cancelled" or (info.state == "dead" and (info.error or "").startswith(_EXPIRED)):
             return states.REVOKED, TaskRevokedError("revoked" if info.state == "cancelled" else "expired")
-        report = _report_of(info)
-        error = payloads.read_error(report["error"]) if "error" in report else TaskError(info.error)
+        error = _error_of(report, info.error)
         if info.state == "dead":
             return states.FAILURE, error
         if info.state == "running" and "state" in report:
@@ -122,16 +125,27 @@ class AsyncResult:
         timeout: float | None = None,
         propagate: bool = True,
         interval: float = 0.5,
+        no_ack: bool = True,
+        follow_parents: bool = True,
+        callback: Callable[[str, Any], object] | None = None,
         disable_sync_subtasks: bool = True,
+        **options: object,
     ) -> Any:
-        """Waits until it has ended. Returns its result, or raises a copy of its exception. The last two arguments have no effect.
+        """Waits until it has ended. Returns its result, or raises a copy of its exception.
 
-        Errors: `TimeoutError` of `exceptions`; `Unsupported` without the setting `result_backend`.
+        `callback` gets the id and what is returned. `interval`, `no_ack`, `follow_parents` and `disable_sync_subtasks` have no effect.
+
+        Errors: `TimeoutError` of `exceptions`; `Unsupported` without the setting `result_backend`, and for any other option.
         """
+        for name, value in options.items():
+            check_value(f"get with {name}", name, value)
         self._wait(timeout)
         state, result, _ = self._read()
         if propagate and state in states.PROPAGATE_STATES:
             raise result if isinstance(result, BaseException) else TaskError(result)
+        # Celery does not call it for an eager task.
+        if callback is not None and not isinstance(self, EagerResult):
+            callback(self.id, result)
         return result
 
     def wait(self, *args: Any, **options: Any) -> Any:
@@ -167,8 +181,12 @@ class AsyncResult:
     def forget(self) -> None:
         """Deletes its result, if it has ended."""
         with suppress(ConflictError, NotFoundError):
-            if self.ready():
-                self._task().delete()
+            if self.ready() and (task := self._task()).info().state != "running":
+                task.delete()
+
+    def as_tuple(self) -> tuple[tuple[str, None], None]:
+        """The form in which it is stored if a task returns it."""
+        return (self.id, None), None
 
     def __eq__(self, other: object) -> bool:
         return self.id == getattr(other, "id", other)
@@ -214,10 +232,8 @@ def report(job: sync.Job[Any], **fields: object) -> None:
     job.progress(json.dumps({"attempt": job.attempt, **fields}))
 
 
-def report_error(job: sync.Job[Any], error: BaseException) -> None:
-    """The pool has the text of the error in any case, so a failure to store its copy is none of the task."""
-    with suppress(PonosError):
-        report(job, error=payloads.write_error(error))
+def _error_of(report: dict[str, Any], text: str | None) -> Exception:
+    return payloads.read_error(report["error"]) if "error" in report else TaskError(text)
 
 
 def _read_done(stored: Any) -> tuple[str, Any]:
@@ -227,10 +243,15 @@ def _read_done(stored: Any) -> tuple[str, Any]:
     return states.SUCCESS, payloads.read(stored)
 
 
+def _is_ending(info: TaskInfo, report: dict[str, Any]) -> bool:
+    """Whether the running attempt has failed, and only its hooks are left."""
+    return info.state == "running" and "outcome" in report and report["attempt"] == info.failures + 1
+
+
 def _report_of(info: TaskInfo) -> dict[str, Any]:
     """An error counts if it is that of the last failure, and a state if it is that of the running attempt."""
     with suppress(ValueError, TypeError, KeyError):
         found: dict[str, Any] = json.loads(info.progress)
-        if found["attempt"] == info.failures + ("state" in found):
+        if _is_ending(info, found) or found["attempt"] == info.failures + ("state" in found):
             return found
     return {}

@@ -20,6 +20,7 @@ _DEFAULTS: dict[str, Any] = {
     "result_backend": None,
     "result_expires": None,
     "task_always_eager": False,
+    "task_create_missing_queues": True,
     "task_default_queue": "celery",
     "task_eager_propagates": False,
     "task_ignore_result": False,
@@ -45,7 +46,6 @@ _NEEDLESS = (
     "result_backend_",
     "result_cache_max",
     "result_extended",
-    "task_create_missing_queues",
     "task_default_exchange",
     "task_default_routing_key",
     "task_publish_retry",
@@ -73,6 +73,7 @@ _OLD_NAMES = {
         name: f"worker_{name}"
         for name in ("concurrency", "max_memory_per_child", "max_tasks_per_child", "pool")
     },
+    "create_missing_queues": "task_create_missing_queues",
     "eager_propagates_exceptions": "task_eager_propagates",
     "task_result_expires": "result_expires",
 }

@@ -16,9 +16,13 @@ from .calls import check_options
 from .canvas import Signature, signature
 from .current import current
 from .exceptions import Ignore, MaxRetriesExceededError, Retry
-from .refusals import check_value, refuse, refuse_attribute
-from .request import Context, pop, push, request_of, serving
+from .refusals import refuse, refuse_attribute
+from .request import Context, attempt_by_id, innermost, pop, push, request_of, serving
 from .result import AsyncResult, EagerResult, report
+from .retrying import check_retry_options, is_retry_of, send_retry
+
+#: The options that `apply_async` also takes by position. An override may pass them on like that.
+_POSITIONAL = ("task_id", "producer", "link", "link_error", "shadow")
 
 
 def uuid() -> str:
@@ -77,19 +81,19 @@ class Task:
         return request_of(self)
 
     def push_request(self, **fields: Any) -> None:
-        """Sets `request`, for a test that calls `run` itself."""
-        push(self, Context(**fields))
+        """Sets `request`, for a test that calls the task or its `run` itself."""
+        push(self, self.request._with(**fields))
 
     def pop_request(self) -> None:
         """Undoes `push_request`."""
-        pop()
+        pop(self)
 
     def __call__(self, /, *args: Any, **kwargs: Any) -> Any:
         """Runs the function here."""
         request = self.request
         # An attempt calls this too, because a base may override it.
         if not request._awaits_call:
-            request = Context(args=args, kwargs=kwargs, task=self.name)
+            request = request._with(args=args, kwargs=kwargs, task=self.name)
         request._awaits_call = False
         with serving(self, request):
             try:
@@ -103,8 +107,8 @@ class Task:
 
     def _options_of_autoretry(self) -> dict[str, Any]:
         options = dict(self.retry_kwargs or {})
-        if self.request._max_retries is not None:
-            options["max_retries"] = self.request._max_retries
+        if self.request._run.max_retries is not None:
+            options["max_retries"] = self.request._run.max_retries
         if self.retry_backoff:
             pause = min(int(self.retry_backoff_max), max(1, int(self.retry_backoff)) << self.request.retries)
             options["countdown"] = random.randrange(pause + 1) if self.retry_jitter else pause
@@ -115,16 +119,21 @@ class Task:
         return self.apply_async(args, kwargs)
 
     def apply_async(
-        self, args: Sequence[Any] | None = None, kwargs: Mapping[str, Any] | None = None, **options: Any
+        self,
+        args: Sequence[Any] | None = None,
+        kwargs: Mapping[str, Any] | None = None,
+        *more: Any,
+        **options: Any,
     ) -> AsyncResult:
         """Adds a task. `Celery.send_task` lists the options.
 
         Errors: `TypeError` for arguments that the function does not take; those of `Celery.send_task`.
         """
         args, kwargs = args or (), kwargs or {}
+        options |= dict(zip(_POSITIONAL[: len(more)], more, strict=True))
         if self.typing:
             inspect.signature(self.run, follow_wrapped=False).bind(*args, **kwargs)
-        if not self.app.conf.task_always_eager:
+        if not self.app.conf.task_always_eager or is_retry_of(self.request, options):
             sent: AsyncResult = self.app.send_task(self.name, args, kwargs, **options)
             return sent
         args, kwargs = payloads.read(payloads.write([args, kwargs]))
@@ -161,6 +170,8 @@ class Task:
         """
         check_options(options)
         request = Context(task_id or uuid(), args or (), kwargs or {}, retries, self.name, headers)
+        parent = innermost()
+        request.parent_id, request.root_id = parent.id, parent.root_id or request.id
         request.is_eager = True
         request.delivery_info = {"is_eager": True}
         throws = self.app.conf.task_eager_propagates if throw is None else throw
@@ -175,35 +186,45 @@ class Task:
         eta: datetime | None = None,
         countdown: float | None = None,
         max_retries: int | None = None,
-        **options: object,
+        **options: Any,
     ) -> Retry:
-        """Has the task run again, and raises `Retry`. If its retries are used up, it raises `exc` or `MaxRetriesExceededError`."""
-        for name, value in options.items():
-            check_value(f"retry with {name}", name, value)
+        """Has the task run again, and raises `Retry`. If its retries are used up, it raises `exc` or `MaxRetriesExceededError`.
+
+        Errors: `Unsupported` for any further option of `apply_async` but `headers`.
+        """
+        check_retry_options(options)
         request = self.request
         if request.called_directly:
             raise exc or Retry("the task was called directly, so it cannot be retried")
-        request._max_retries = max_retries
+        request._run.max_retries = max_retries
         limit = self.max_retries if max_retries is None else max_retries
         if limit is not None and request.retries >= limit:
             raise exc or MaxRetriesExceededError(f"{self.name} has used its {limit} retries")
-        request.args = request.args if args is None else args
-        request.kwargs = request.kwargs if kwargs is None else kwargs
-        request.retry = Retry(
-            exc=exc, when=eta or (self.default_retry_delay if countdown is None else countdown)
-        )
+        if not eta and countdown is None:
+            countdown = self.default_retry_delay
+        args = request.args if args is None else args
+        kwargs = request.kwargs if kwargs is None else kwargs
+        retry = Retry(exc=exc, when=eta or countdown)
+        send_retry(self, request, args, kwargs, retry, countdown=countdown, eta=eta, **options)
         if throw:
-            raise request.retry
-        return request.retry
+            raise retry
+        return retry
 
-    def update_state(self, task_id: str | None = None, state: str | None = None, meta: object = None) -> None:
-        """Gives the running task a state of its own, until this attempt ends."""
-        request = self.request
-        if task_id not in (None, request.id):
+    def update_state(
+        self, task_id: str | None = None, state: str | None = None, meta: object = None, **options: object
+    ) -> None:
+        """Gives the running task a state of its own, until this attempt ends. Another thread names it by its `task_id`."""
+        for name in options:
+            refuse(f"update_state with {name}", name)
+        is_own = task_id is None or task_id == self.request.id
+        request = self.request if is_own else attempt_by_id(self.app, str(task_id))
+        if request is None:
             refuse("update_state of another task", "update_state")
         if request.job is not None:
-            request._own_state = {"state": state, "meta": payloads.write(meta)}
-            report(request.job, **request._own_state)
+            if request._run.outcome is not None:
+                refuse("update_state in a hook after the function", "update_state")
+            request._run.own_state = {"state": state, "meta": payloads.write(meta)}
+            report(request.job, **request._run.own_state)
 
     def s(self, /, *args: Any, **kwargs: Any) -> Signature:
         """The signature of a call."""
@@ -214,10 +235,14 @@ class Task:
         return Signature(self, args, kwargs, immutable=True)
 
     def signature(
-        self, args: Sequence[Any] = (), kwargs: Mapping[str, Any] | None = None, **options: Any
+        self,
+        args: Sequence[Any] = (),
+        kwargs: Mapping[str, Any] | None = None,
+        options: Mapping[str, Any] | None = None,
+        **more: Any,
     ) -> Signature:
         """The signature of a call with options."""
-        return signature(self, args, kwargs, **options)
+        return signature(self, args, kwargs, options, **more)
 
     def AsyncResult(self, task_id: object) -> AsyncResult:
         """The result of a call, by its id."""

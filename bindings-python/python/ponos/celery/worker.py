@@ -10,9 +10,10 @@ from typing import Any, Protocol
 
 from .. import App, KindOptions
 from .calls import translate
+from .exceptions import ImproperlyConfigured
 from .handler import run
 from .refusals import refuse
-from .routes import kind_of, name_of_queue
+from .routes import declared_queues, is_missing, kind_of
 from .schedules import _options_of
 from .settings import Settings
 from .task import Task
@@ -46,7 +47,11 @@ def prepare(celery: Celery, place: str, queues: list[str]) -> App[Any]:
     app = celery.ponos
     app._first_modules = [f"{__package__}.child"]
     conf = celery.conf
-    _add_handlers(celery, queues or [*map(name_of_queue, conf.task_queues or [conf.task_default_queue])])
+    if missing := [each for each in queues if is_missing(conf, each)]:
+        raise ImproperlyConfigured(
+            f"task_queues lacks a queue, and task_create_missing_queues is off: queue={missing[0]}"
+        )
+    _add_handlers(celery, queues or declared_queues(conf))
     app.options.setdefault("keep_done_for", conf.result_expires or None)
     app.processes = conf.worker_concurrency or os.cpu_count() or 1
     app.max_tasks = conf.worker_max_tasks_per_child

@@ -1,8 +1,8 @@
 """Stories whose effects differ. The doc of each is the row of docs/reference/celery.md that says how."""
 
 import shop
-from celery import states
-from effects import end, note, notes, raised, wait_for
+from celery import Celery, states
+from effects import end, note, notes, raised, value, wait_for
 from ponos_testing.waiting import until
 from shop import add, record
 from stories import barrier, busy_worker
@@ -49,6 +49,14 @@ def story_large_values():
     state, _ = end(shop.large.delay("large"))
     barrier()
     return raised(shop.echo.delay, "x" * 2**21), state, notes("large")[-1]
+
+
+def story_queue_of_an_unused_task():
+    """`send_task` of a task with a `queue`, before the program has used that task"""
+    url = shop.app.conf.broker_url
+    caller = Celery(broker=url, backend=url, set_as_current=False)
+    caller.task(name="shop.anywhere", queue="mails", shared=False)(shop.queue_of)
+    return value(shop.app.AsyncResult(caller.send_task("shop.anywhere").id))[0]
 
 
 def story_unknown_task():

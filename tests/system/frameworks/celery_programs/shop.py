@@ -3,6 +3,7 @@
 import os
 import signal
 import threading
+from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 
 from celery import Celery, Task, current_task, shared_task
@@ -68,6 +69,32 @@ class Paused(Task):
     def retry(self, **options):
         note(self.name, options.get("countdown"))
         return super().retry(**options)
+
+
+class Watching(Task):
+    def look(self, hook, task_id, args):
+        result = self.AsyncResult(task_id)
+        note(args[0], (hook, result.state, repr(result.result), "OutOfStock" in (result.traceback or "")))
+
+    def on_success(self, retval, task_id, args, kwargs):
+        self.look("on_success", task_id, args)
+
+    def on_retry(self, exc, task_id, args, kwargs, einfo):
+        self.look("on_retry", task_id, args)
+
+    def on_failure(self, exc, task_id, args, kwargs, einfo):
+        self.look("on_failure", task_id, args)
+
+    def after_return(self, status, retval, task_id, args, kwargs, einfo):
+        self.look("after_return", task_id, args)
+        wait_for(f"{args[0]}-release")
+
+
+class Stamping(Task):
+    def apply_async(self, args=None, kwargs=None, task_id=None, **options):
+        note("stamping", (options.get("retries"), options.get("countdown")))
+        options["headers"] = {**options.get("headers", {}), "stamp": len(notes("stamping"))}
+        return super().apply_async(args, kwargs, task_id, **options)
 
 
 class Doubler(Task):
@@ -212,6 +239,63 @@ def hooked(self, topic, result):
     if result == "fail":
         raise self.retry(exc=OutOfStock("hooked"), countdown=0)
     return {1} if result == "set" else result
+
+
+@app.task(base=Watching, bind=True)
+def watched(self, topic, fails):
+    if not self.request.retries:
+        raise self.retry(exc=OutOfStock("first"), countdown=0, headers={"changed": True})
+    if fails:
+        raise OutOfStock("last")
+    return "well"
+
+
+@app.task(base=Stamping, bind=True)
+def stamped(self):
+    if self.request.retries < 2:
+        raise self.retry(countdown=0)
+    return self.request.headers["stamp"]
+
+
+@app.task(bind=True, max_retries=9)
+def changing(self, seen):
+    request = self.request
+    seen.append([request.retries, request.headers["tenant"]])
+    if len(seen) == 1:
+        request.headers["tenant"] = "changed"
+        raise self.retry(countdown=0)
+    if len(seen) == 2:
+        request.retries += 3
+        raise self.retry(countdown=0, headers={"tenant": "given"})
+    if len(seen) == 3:
+        raise self.retry(countdown=0)
+    return seen
+
+
+@app.task(bind=True)
+def descend(self, topic, depth):
+    note(
+        topic, [self.request.get(name) for name in ("id", "root_id", "parent_id", "correlation_id", "group")]
+    )
+    if depth:
+        descend.apply_async([topic, depth - 1], task_id=f"{topic}-{depth - 1}")
+
+
+@app.task(bind=True)
+def count_retries(self):
+    return self.request.retries, self.request.id, self.request.get("own")
+
+
+@app.task(bind=True)
+def progress_in_thread(self):
+    with ThreadPoolExecutor() as threads:
+        threads.submit(self.update_state, self.request.id, "PROGRESS", {"done": 4}).result()
+    wait_for("thread-release")
+
+
+@app.task
+def delegate():
+    return add.apply_async([1], task_id="delegated")
 
 
 @app.task(time_limit=0.5)

@@ -11,11 +11,11 @@ from unittest import mock
 from uuid import UUID, uuid4
 
 import shop
-from celery import Task, states
+from celery import Celery, Task, states
 from celery.exceptions import TimeoutError
 from celery.result import AsyncResult
 from effects import end, note, notes, raised, value, wait_for
-from ponos_testing.waiting import until
+from ponos_testing.waiting import HANG_SECONDS, until
 from shop import add, app, record
 
 
@@ -65,6 +65,34 @@ def story_request():
     result = shop.describe.apply_async([1], {"b": 2}, headers={"tenant": "acme"})
     seen = value(result)
     return seen.pop("id") == result.id, seen, shop.describe(1)
+
+
+def story_ancestors():
+    """`bind=True`, `self.request`, `current_task`"""
+    shop.descend.apply_async(["ancestors", 2], task_id="first")
+    with eager():
+        shop.descend.apply_async(["eager-ancestors", 2], task_id="first")
+    return wait_for("ancestors", 3), notes("eager-ancestors")
+
+
+def story_pushed_request():
+    """`bind=True`, `self.request`, `current_task`"""
+    task = shop.count_retries
+    task.push_request(retries=3, own="field")
+    task.push_request(id="pushed")
+    add.push_request(id="other")
+    seen = [task(), task.run()]
+    for each in (task, task, add):
+        each.pop_request()
+        seen.append([task(), add.request.id])
+    return seen
+
+
+def story_signatures():
+    """`delay`, `apply_async`, `app.send_task`, `task.s(…)`"""
+    calls = [add.s("b").clone(["a"]), add.s(1).clone(kwargs={"y": 2}), add.si(1).clone([2], countdown=0)]
+    calls += [add.s(1).set(immutable=True).clone([2]), add.signature([1], {}, {"countdown": 0})]
+    return [(value(each.delay()), each.options) for each in calls], add.s(1).set(task_id="own").apply().id
 
 
 def story_calls():
@@ -155,6 +183,16 @@ def story_retry_with_other_arguments():
     return end(shop.count_down.delay(6)), notes("count_down")
 
 
+def story_retry_passes_apply_async():
+    """`self.retry`, `max_retries`, `default_retry_delay`"""
+    return value(shop.stamped.delay()), notes("stamping")
+
+
+def story_retry_takes_the_request_as_it_is():
+    """`self.retry`, `max_retries`, `default_retry_delay`"""
+    return value(shop.changing.apply_async([[]], headers={"tenant": "first"}))
+
+
 def story_autoretry():
     """`autoretry_for`, `dont_autoretry_for`, `retry_kwargs`"""
     seen = [(end(shop.automatic.delay(each, each)), len(notes(each))) for each in ("key", "index", "value")]
@@ -174,6 +212,35 @@ def story_hooks():
     }
     barrier()
     return [(ended, notes(f"hooks-{each}")) for each, ended in ends.items()]
+
+
+def story_hooks_follow_the_stored_outcome():
+    """`base`, with `before_start`, `on_success`, `on_retry`, `on_failure` and `after_return`"""
+    seen = []
+    for fails in (False, True):
+        topic = f"watched-{fails}"
+        result = shop.watched.delay(topic, fails)
+        try:
+            until(lambda topic=topic: "after_return" in str(notes(topic)))
+            seen += [notes(topic), result.state]
+        finally:
+            note(f"{topic}-release")
+        barrier()
+        seen.append(end(result))
+    return seen
+
+
+def story_result_as_a_result():
+    """`AsyncResult`, with `get`, `state`, `ready` and `forget`; `track_started`"""
+    return end(shop.delegate.delay())
+
+
+def story_callback_of_get():
+    """`AsyncResult`, with `get`, `state`, `ready` and `forget`; `track_started`"""
+    seen = []
+    for result in (add.apply_async([1], task_id="called-back"), add.apply([2])):
+        result.get(timeout=HANG_SECONDS, callback=lambda *given: seen.append(given))
+    return seen
 
 
 def story_results():
@@ -199,6 +266,15 @@ def story_own_state():
     ignored = [shop.ignore.delay(state) for state in (None, "REFUSED")]
     barrier()
     return seen, end(result), [(each.state, each.info) for each in ignored]
+
+
+def story_own_state_from_a_thread():
+    """`self.update_state`, `Ignore`"""
+    result = shop.progress_in_thread.delay()
+    until(lambda: result.state in ("PROGRESS", states.FAILURE))
+    seen = repr(result.info)
+    note("thread-release")
+    return seen, end(result)
 
 
 def story_revoke():
@@ -241,6 +317,39 @@ def story_queues():
     results += [shop.routed_by_setting.delay(), shop.routed_by_setting.apply_async(queue="celery")]
     places = [value(each) for each in results]
     return [(queue, worker == places[0][1]) for queue, worker in places], unserved.state, notes("unserved")
+
+
+class Router:
+    def route_for_task(self, name, args, kwargs):
+        return {"queue": "images"}
+
+
+def routed(settings, **options):
+    """The queue of a call by an app with these settings, or the name of its exception."""
+    caller = Celery(broker=app.conf.broker_url, backend=app.conf.result_backend, set_as_current=False)
+    caller.conf.update(settings)
+    sent = []
+    error = raised(lambda: sent.append(caller.send_task("shop.anywhere", **options)))
+    return error or value(app.AsyncResult(sent[0].id))[0]
+
+
+def story_routers():
+    """`queue`, `task_routes`"""
+    routes = [{"shop.anywher?": "mails"}, {"sho?.any*": "mails"}, [Router()], ["stories.Router"]]
+    routes += [[{"shop.anywhere": {}}, {"*": "mails"}], [lambda *_, **__: None, {"*": "mails"}]]
+    return [routed({"task_routes": each}) for each in routes]
+
+
+def story_declared_queue():
+    """`queue`, `task_routes`"""
+    results = [shop.declared.apply_async(queue=None), app.send_task(shop.declared.name)]
+    return [value(each)[0] for each in results]
+
+
+def story_missing_queues():
+    """`task_create_missing_queues`"""
+    strict = {"task_create_missing_queues": False}
+    return routed(strict), routed(strict, queue="mails"), routed(strict | {"task_routes": {"*": "mails"}})
 
 
 def story_beat():
