@@ -3,9 +3,9 @@
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result};
 use ponos_pool_model::pool::TaskId;
-use ponos_pool_model::pool::keys::{self, Fields, part};
+use ponos_pool_model::pool::keys::{self, Fields, page_part, part};
+use ponos_pool_model::pool::output::Published;
 use ponos_pool_model::pool::output::reader::Pages;
-use ponos_pool_model::pool::output::{Published, page_part};
 use ponos_pool_model::pool::records::Task;
 use ponos_pool_model::pool::wire::Wire;
 

@@ -4,9 +4,8 @@
 //! the language sees. A call that fails as a whole gives up none of several tasks. Their retries share ever smaller calls, and the last
 //! attempt is alone. So only a bad task becomes a dead letter.
 
-use std::collections::BTreeMap;
 use std::pin::pin;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -17,135 +16,20 @@ use ponos_base::time;
 use ponos_base::time::settable::Busy;
 use ponos_handler::{Condition, Host, Permit, first_line};
 use ponos_model::handler::call::{CancelLevel, Interrupt, Stage, Terms, must_stop};
-use smol_str::SmolStr;
-use tokio::sync::{Notify, oneshot};
+use tokio::sync::oneshot;
 
 use super::done::Done;
+use super::gatherer::{Gatherer, Gathering, Member, Shape};
 use super::job::Job;
-use super::run::together::{Counted, End, Place, SharedCall, Together};
+use super::run::together::{End, SharedCall, Together};
 use super::run::{Run, SharedRun};
 use super::runner::Runner;
-use crate::pool::KindOptions;
-
-/// For how long tasks are gathered unless the kind says it.
-const DEFAULT_GATHER_TIME: Duration = Duration::from_millis(50);
 
 /// For how much longer a call waits for tasks that are known to be ready. It takes several syncs to claim a hundred.
 const MAX_CATCH_UP_TIME: Duration = Duration::from_secs(1);
 
-/// Each failure of a task divides the size of its calls by this.
-const SHRINK_FACTOR: usize = 4;
-
 const NOT_FOR_MANY: &str =
     "its kind has the option together, so its handler has to be one for many tasks: see `many`";
-
-/// What the tasks of one call have in common.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Shape {
-    /// Absent if tenants share calls.
-    tenant: Option<SmolStr>,
-    version: u32,
-    time_limit: Option<u64>,
-    /// The most tasks of the call.
-    size: usize,
-}
-
-/// A task that waits for the end of its call.
-struct Member {
-    job: Job,
-    end: oneshot::Sender<End>,
-}
-
-/// The tasks of a call that has not been queued yet.
-struct Gathering {
-    /// Tells it from a later one with the same shape.
-    number: usize,
-    members: Vec<Member>,
-    close: oneshot::Sender<Vec<Member>>,
-}
-
-/// Collects the tasks of one kind.
-pub(crate) struct Gatherer {
-    pub(super) together: usize,
-    time: Duration,
-    open: Mutex<BTreeMap<Shape, Gathering>>,
-    opened: AtomicUsize,
-    keeps_tenants_apart: AtomicBool,
-    /// How many claimed tasks no handler has got, and how many of those are in no queued call yet.
-    unstarted: Arc<AtomicUsize>,
-    unqueued: Arc<AtomicUsize>,
-    /// A sync has been answered, or a task has joined.
-    pub(super) progress: Notify,
-}
-
-impl Gatherer {
-    pub(super) fn of(options: &KindOptions) -> Option<Self> {
-        Some(Self {
-            together: options.together?,
-            time: options.gather.unwrap_or(DEFAULT_GATHER_TIME),
-            open: Mutex::default(),
-            opened: AtomicUsize::new(0),
-            keeps_tenants_apart: AtomicBool::new(false),
-            unstarted: Arc::default(),
-            unqueued: Arc::default(),
-            progress: Notify::new(),
-        })
-    }
-
-    /// How many tasks may be claimed now. A worker fills one call at a time, and begins that only with a free permit.
-    pub(super) fn capacity(&self, free_permits: usize) -> usize {
-        let is_filling = self.unqueued.load(Ordering::Relaxed) > 0;
-        if free_permits == 0 && !is_filling {
-            return 0;
-        }
-        self.together.saturating_sub(self.unstarted.load(Ordering::Relaxed))
-    }
-
-    /// Counts a task that was just claimed.
-    pub(super) fn place(&self) -> Together {
-        Together::Task(Box::new(Place {
-            call: OnceLock::new(),
-            unstarted: Mutex::new(Some(Counted::new(&self.unstarted))),
-            unqueued: Mutex::new(Some(Counted::new(&self.unqueued))),
-        }))
-    }
-
-    fn shape_of(&self, run: &Run) -> Shape {
-        let failures = run.task.head.failures;
-        let runs_alone = run.task.suspicion().share > 0 || (failures > 0 && !run.has_retries());
-        let size = if runs_alone { 1 } else { self.together / SHRINK_FACTOR.saturating_pow(failures) };
-        let tenant = self.keeps_tenants_apart.load(Ordering::Relaxed).then(|| run.task.spec.tenant.clone());
-        Shape {
-            tenant,
-            version: run.task.spec.version,
-            time_limit: run.options.time_limit,
-            size: size.max(1),
-        }
-    }
-
-    /// Ends the gathering with this number, unless it is full already.
-    fn close(&self, shape: &Shape, number: usize) {
-        let mut open = self.open.lock();
-        if open.get(shape).is_some_and(|gathering| gathering.number == number) {
-            open.remove(shape).into_iter().for_each(Gathering::close);
-        }
-    }
-
-    /// Whether some claimed task has not joined a gathering yet.
-    fn has_arrivals(&self) -> bool {
-        let joined: usize = self.open.lock().values().map(|gathering| gathering.members.len()).sum();
-        self.unqueued.load(Ordering::Relaxed) > joined
-    }
-}
-
-impl Gathering {
-    fn close(self) {
-        for place in self.members.iter().filter_map(|member| member.job.run.place()) {
-            place.unqueued.lock().take();
-        }
-        drop(self.close.send(self.members));
-    }
-}
 
 impl Runner {
     /// From now on, each call of its kind has the tasks of one tenant.
@@ -168,7 +52,7 @@ impl Runner {
             let mut open = gatherer.open.lock();
             let gathering =
                 open.entry(shape.clone()).or_insert_with(|| self.open_gathering(gatherer, shape.clone()));
-            gathering.members.push(Member { job: Job::new(self.clone(), run.clone()), end });
+            gathering.members.push(Member { run: run.clone(), end });
             if gathering.members.len() == shape.size {
                 open.remove(&shape).into_iter().for_each(Gathering::close);
             }
@@ -222,11 +106,13 @@ impl Runner {
         }
     }
 
-    async fn make_shared_call(self: &Arc<Self>, permit: Permit<SharedRun>, mut members: Vec<Member>) {
+    async fn make_shared_call(self: &Arc<Self>, permit: Permit<SharedRun>, members: Vec<Member>) {
+        let with_job = |Member { run, end }| Some((self.job_of(&run)?, end));
+        let mut members: Vec<_> = members.into_iter().filter_map(with_job).collect();
         // A task that is left out goes back to its queue, or is cancelled there.
-        members.retain(|member| member.job.stop_reason() <= Some(CancelLevel::Draining));
-        let Some(first) = members.first().map(|member| member.job.clone()) else { return };
-        let jobs: Vec<_> = members.iter().map(|member| member.job.clone()).collect();
+        members.retain(|(job, _)| job.stop_reason() <= Some(CancelLevel::Draining));
+        let Some(first) = members.first().map(|(job, _)| job.clone()) else { return };
+        let jobs: Vec<_> = members.iter().map(|(job, _)| job.clone()).collect();
         let shared = SharedCall {
             runs: jobs.iter().map(|job| job.run.clone()).collect(),
             given: OnceLock::new(),
@@ -251,11 +137,16 @@ impl Runner {
         run.control.send_modify(|control| control.is_over = true);
     }
 
+    /// The tasks of a call may be in several parts, and each has the runner of its own.
+    fn job_of(&self, run: &Arc<Run>) -> Option<Job> {
+        Some(Job::new(self.crew.runner(run.runner - self.crew.first)?, run.clone()))
+    }
+
     /// Gives each task its own end, or else that of the call.
-    fn hand_out_ends(&self, run: &Run, members: Vec<Member>, of_call: &End) {
+    fn hand_out_ends(&self, run: &Run, members: Vec<(Job, oneshot::Sender<End>)>, of_call: &End) {
         let Together::Call(shared) = &run.together else { return };
         let ends = shared.ends.lock().take().filter(|_| of_call.is_ok());
-        for Member { job, end: sender } in members {
+        for (job, sender) in members {
             let given = shared.given.get();
             let position = given.map(|given| given.iter().position(|other| Arc::ptr_eq(other, &job.run)));
             let end = match (position, &ends, of_call) {
@@ -332,20 +223,14 @@ impl Job {
             let wanted = shared
                 .runs
                 .iter()
-                .filter(|run| !must_stop(self.job_of(run).and_then(|job| job.stop_reason())));
+                .filter(|run| !must_stop(self.runner.job_of(run).and_then(|job| job.stop_reason())));
             let given: Vec<_> = wanted.cloned().collect();
             given.iter().for_each(|run| run.call.with(|calls, id| calls.start(id)));
             given
         });
         shared.runs.iter().for_each(|run| run.leave_place());
         self.runner.supervisor.offer_capacity();
-        given.iter().filter_map(|run| self.job_of(run)).collect()
-    }
-
-    /// The tasks of a call may be in several parts, and each has the runner of its own.
-    fn job_of(&self, run: &Arc<Run>) -> Option<Self> {
-        let crew = &self.runner.crew;
-        Some(Self::new(crew.runner(run.runner - crew.first)?, run.clone()))
+        given.iter().filter_map(|run| self.runner.job_of(run)).collect()
     }
 
     /// Takes the ends of [those tasks](Job::gathered), each with the place of its task among them. Returns how the handler has to end.

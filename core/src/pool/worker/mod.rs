@@ -8,6 +8,7 @@ pub(super) mod done;
 pub(super) mod execute;
 mod forecast;
 mod gather;
+mod gatherer;
 mod handlers;
 pub(super) mod hooks;
 pub(super) mod job;

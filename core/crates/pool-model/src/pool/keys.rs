@@ -682,3 +682,15 @@ pub fn task_of(entry: &[u8]) -> Option<TaskId> {
 pub fn queue_of(entry: &[u8]) -> &[u8] {
     &entry[..entry.len().saturating_sub(task_of(entry).map_or(0, |id| id.len() + 8))]
 }
+
+/// What the names of the output pages of a generation begin with.
+#[must_use]
+pub fn pages_part(generation: u32) -> Key {
+    part::OUTPUT_PAGE.to_vec().number(generation.into())
+}
+
+/// The name of the part with a page of output.
+#[must_use]
+pub fn page_part(generation: u32, number: u32) -> Key {
+    pages_part(generation).number(number.into())
+}

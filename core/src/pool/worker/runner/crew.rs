@@ -8,7 +8,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use super::Runner;
 use super::sharing::Sharing;
 use crate::pool::worker::Handlers;
-use crate::pool::worker::gather::Gatherer;
+use crate::pool::worker::gatherer::Gatherer;
 
 pub(crate) struct Crew {
     /// The position of its first runner among all of the worker.

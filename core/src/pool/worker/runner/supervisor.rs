@@ -15,7 +15,7 @@ use tokio::sync::watch;
 use super::Runner;
 use super::crew::Crew;
 use super::sharing::Sharing;
-use crate::pool::worker::gather::Gatherer;
+use crate::pool::worker::gatherer::Gatherer;
 use crate::pool::worker::hooks::DurableHooks;
 use crate::pool::worker::run::Run;
 use crate::pool::worker::run::SharedRun;

@@ -16,7 +16,7 @@ use bytes::Bytes;
 use ponos_model::hash;
 use smol_str::SmolStr;
 
-use super::keys::{Fields, Key, part};
+use super::keys::{Fields, Key};
 use super::wire::structs;
 
 /// How many bytes the output of a task may have. Discarded chunks do not count.
@@ -107,16 +107,4 @@ impl Chunk {
     fn bytes(&self) -> usize {
         CHUNK_OVERHEAD_BYTES + self.source.step.len() + self.text.len()
     }
-}
-
-/// What the names of the pages of a generation begin with.
-#[must_use]
-pub fn pages_part(generation: u32) -> Key {
-    part::OUTPUT_PAGE.to_vec().number(generation.into())
-}
-
-/// The name of the part with a page.
-#[must_use]
-pub fn page_part(generation: u32, number: u32) -> Key {
-    pages_part(generation).number(number.into())
 }

@@ -67,6 +67,8 @@ pub struct Writer {
     confirmed: u32,
     /// The chunks of earlier runs that this one has not passed yet.
     unreplayed: Range<usize>,
+    /// None of them before this index is a chunk of a step. It saves a search for each chunk.
+    next_step: usize,
     published: BTreeMap<SmolStr, Bytes>,
     has_new_output: bool,
     has_new_values: bool,
@@ -124,7 +126,8 @@ impl Writer {
         }
         let mut place = self.chunks.len();
         if !source.is_step {
-            if self.replays(&source, &text) {
+            self.pass_finished_steps(&source, journal);
+            if self.replays(&source, &text, journal) {
                 return Ok(());
             }
             place = self.make_room(&source, journal);
@@ -145,10 +148,33 @@ impl Writer {
         Ok(())
     }
 
+    /// Passes the chunks of the steps whose results the handler has got. What it has not written again before them is discarded.
+    fn pass_finished_steps(&mut self, source: &Source, journal: &Journal) {
+        let Range { start, end } = self.unreplayed;
+        self.next_step = self.next_step.max(start);
+        while let Some(Chunk { source, .. }) = self.chunks[..end].get(self.next_step) {
+            if source.is_step && !journal.replay.has_delivered(&source.step) {
+                break;
+            }
+            self.next_step += 1;
+            if source.is_step {
+                self.unreplayed.start = self.next_step;
+            }
+        }
+        let passed = start..self.unreplayed.start;
+        if self.chunks[passed.clone()].iter().any(|chunk| chunk.source == *source) {
+            self.discard(|index, other| passed.contains(&index) && other == source);
+        }
+    }
+
     /// Passes the next chunk that an earlier run has written at this place, if it has the same text.
-    fn replays(&mut self, source: &Source, text: &Bytes) -> bool {
+    fn replays(&mut self, source: &Source, text: &Bytes, journal: &Journal) -> bool {
         let next = self.unreplayed.clone().find(|index| self.chunks[*index].source == *source);
         let Some(index) = next.filter(|index| self.chunks[*index].text == *text) else { return false };
+        let is_ahead = |chunk: &Chunk| chunk.source.is_step && !journal.replay.has_begun(&chunk.source.step);
+        if self.chunks[self.unreplayed.start..index].iter().any(is_ahead) && !self.may_skip_rounds(journal) {
+            return false;
+        }
         self.unreplayed.start = index + 1;
         true
     }
@@ -316,6 +342,7 @@ impl Writer {
             self.chunks[index] = Chunk::behind(self.hash_before(index), source, text);
         }
         self.count_chunks();
+        self.next_step = 0;
         self.sent.chunks = self.sent.chunks.min(first);
         self.has_new_output = true;
     }

@@ -24,12 +24,20 @@ pub(super) fn limit(pool: &Traffic, name: &[u8]) -> (Option<Bounds>, Account) {
 }
 
 pub(super) fn is_paused(pool: &Traffic, task: &Task) -> bool {
+    is_paused_or_held(pool, task, |hold| hold.blocks_until(pool.now).is_some())
+}
+
+/// The same just before its start, which has moved each hold on by its interval.
+pub(super) fn was_paused(pool: &Traffic, task: &Task) -> bool {
+    is_paused_or_held(pool, task, |hold| {
+        hold.expires > pool.now && hold.next > pool.now * 1_000 + hold.interval
+    })
+}
+
+fn is_paused_or_held(pool: &Traffic, task: &Task, blocks: impl Fn(&TimedHold) -> bool) -> bool {
     let mut names = limits_of(task).into_iter().chain([keys::POOL.to_vec()]);
     names.any(|name| {
         let holds = holds_in(pool.store.get(Table::Limits, &keys::timed_holds(&name)));
-        // The task's own start has moved a hold on by its interval.
-        let blocks =
-            |hold: &TimedHold| hold.expires > pool.now && hold.next > pool.now * 1_000 + hold.interval;
         let is_held = holds.iter().any(|hold| hold.covers(&task.spec.kind) && blocks(hold));
         is_held || pool.store.get(Table::Limits, &keys::pause(name)).is_some()
     })

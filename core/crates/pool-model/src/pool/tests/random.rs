@@ -39,7 +39,7 @@ impl Watched {
             assert!(tasks.iter().filter(|task| !task.is_resident()).count() <= sync.capacity as usize);
             for task in tasks {
                 assert!(task.head.fence > std::mem::replace(&mut self.fence, task.head.fence), "fences rise");
-                assert!(commands.len() > 1 || !audit::is_paused(&self.pool, &task), "{task:?} is paused");
+                assert!(commands.len() > 1 || !audit::was_paused(&self.pool, &task), "{task:?} is paused");
                 for name in
                     keys::limits_of(&task).iter().filter(|name| commands.len() == 1 && *name != keys::POOL)
                 {

@@ -7,8 +7,8 @@ use bytes::Bytes;
 
 use super::Journal;
 use crate::pool::command::{Claim, Command, Guarded, Reply};
+use crate::pool::keys::page_part;
 use crate::pool::keys::{Fields, part};
-use crate::pool::output::page_part;
 use crate::pool::wire::Wire;
 
 /// A part that the engine has acknowledged, and how its value begins.

@@ -1,9 +1,8 @@
 //! Stores the pages of a task's [output](crate::pool::output), and its published values.
 
 use crate::pool::command::Append;
-use crate::pool::keys::{self, Fields, part};
+use crate::pool::keys::{self, Fields, page_part, pages_part, part};
 use crate::pool::machine::{DONE, FENCED, Machine, Notice, Reply};
-use crate::pool::output::{page_part, pages_part};
 use crate::pool::records::State;
 use crate::pool::wire::Wire;
 
