@@ -518,6 +518,12 @@ impl Replay {
         self.begun.contains(name)
     }
 
+    /// Whether this run has made a call with this name, and has got its end.
+    #[must_use]
+    pub fn has_finished(&self, name: &str) -> bool {
+        self.has_begun(name) && self.open.values().all(|open| open.delivery.name != name)
+    }
+
     /// Whether each open call may be the loser of a race, because another call has ended since it began.
     #[must_use]
     pub fn are_all_overtaken(&self) -> bool {

@@ -153,7 +153,7 @@ impl Writer {
         let Range { start, end } = self.unreplayed;
         self.next_step = self.next_step.max(start);
         while let Some(Chunk { source, .. }) = self.chunks[..end].get(self.next_step) {
-            if source.is_step && !journal.replay.has_delivered(&source.step) {
+            if source.is_step && !journal.replay.has_finished(&source.step) {
                 break;
             }
             self.next_step += 1;
