@@ -109,10 +109,8 @@ fn use_quota(seed: u64, parts: usize, kinds: &[&str]) {
             }
             sleep(MINUTE).await;
             fleet.kill_and_replace().await;
-            // It waits for one full window at most, and then for its turn. Kinds share the quota equally, so with the largest prompts
-            // each of six has only five calls a minute for its six tenants.
-            let minutes_for_turn = if kinds.len() == 1 { 1 } else { 2 };
-            for (_, task) in modest.iter().filter(|(added, _)| *added + minutes_for_turn == minute) {
+            // It has waited for one full window at most, and then for its turn.
+            for (_, task) in modest.iter().filter(|(added, _)| *added + 1 == minute) {
                 assert_eq!(task.info().await.unwrap().state, TaskState::Done, "{:?}", task.why().await);
             }
         }

@@ -2254,7 +2254,7 @@ end
 end
 
 --@pool/modules.lua:3
-local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 42=\11 43=\26 44=\28 45=\28 46=\28 47=\27 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_tasks=\1 add_update=\11 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 count_start=\3 covering=\7 crash=\2 decode_holds=\27 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_holds=\27 end_run=\2 enter_with_all_retries=\2 first_unheld_front=\7 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_archive=\21 has_stopped=\17 held_until=\27 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_empty_queue=\25 note_overdraft=\25 pace_start=\27 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 rank_of_waking=\3 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 return_turn=\4 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 uncount_start=\3 undo_start=\3 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
+local exports, LAZY_INDEX = {nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil,nil}, ' 10=\17 11=\17 12=\5 13=\5 14=\5 15=\5 17=\16 18=\18 19=\18 2=\1 20=\18 21=\20 23=\19 24=\19 25=\19 26=\15 27=\15 28=\16 3=\5 30=\11 31=\11 32=\12 33=\19 34=\12 35=\12 36=\2 37=\24 38=\21 39=\23 4=\2 40=\25 41=\25 42=\11 43=\26 44=\28 45=\28 46=\28 47=\27 5=\2 6=\2 7=\2 8=\2 9=\17 accounts_of=\3 add_tasks=\1 add_update=\11 after_unqueueing=\7 announce=\11 append_log=\10 archive=\21 ask_for_balance=\25 ask_to_compensate=\22 before_queueing=\7 begin_again=\11 body_for_archive=\21 cancel=\2 cancel_orphan=\12 cancel_signal=\22 cast_shadow=\2 checkpoint=\11 claim=\6 clear_step_failure=\11 count=\3 count_start=\3 crash=\2 decode_holds=\27 each_kind=\5 encode_checkpoint=\11 end_compensated=\22 end_holds=\27 end_run=\2 enter_with_all_retries=\2 first_unheld_front=\7 follow=\14 follow_dead_letters=\23 forget=\11 forget_covers=\7 front=\4 has_archive=\21 has_stopped=\17 held_until=\27 idle_workers=\5 insert_front=\7 interrupt=\22 is_outdated=\13 is_superseded=\13 leave_seat=\8 limit_archive=\21 merge=\8 merged_before=\13 merged_class=\7 merged_classes=\8 move_suspended=\7 name_holder=\13 new_signal=\11 next_task=\7 note_death=\23 note_demand=\25 note_empty_queue=\25 note_overdraft=\25 pace_start=\27 pause_schedule=\18 put_checkpoint=\11 put_recorded=\11 rank_of_waking=\3 read_add=\1 read_names=\1 read_record=\11 reclaim=\5 record_failure=\10 regroup=\16 rejoin_batch=\14 release_result=\14 remind=\18 remove_task=\15 replace=\13 requeue=\2 reroute=\9 resume_next=\7 resume_queue=\7 return_turn=\4 run_timers=\9 seat=\7 send_signal=\11 serves=\5 set_bounds=\3 settle=\14 shares_key=\7 signal=\2 stored_reply=\11 stored_retention=\15 succeed=\2 summary=\11 supersede=\13 suspend_run=\11 take_names=\13 tally=\3 tell_parent=\12 trim_archive=\21 unarchive=\21 uncount_start=\3 undo_start=\3 unmerge=\8 unshelve=\15 use_turn=\4 wake_all=\8 wake_for=\5'
 
 
 local touched, freed, routes = {}, {}, {}
@@ -3526,7 +3526,7 @@ function machine.uncount_start(task)
 end
 --@pool/modules.lua:27
 end,
-function() local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local first = exports[12] local account = exports[28] local extension = exports[29] local queue = exports[34] local queue_of = exports[42] local turn_of = exports[70] local blocked = exports[85] local hold = exports[88] local byte = exports[95] local unpack = exports[96] local stamp = exports[109] local machine = exports[111] -- luacheck: ignore 211
+function() local UNREAD = exports[7] local insert = exports[9] local remove = exports[10] local first = exports[12] local account = exports[28] local extension = exports[29] local queue = exports[34] local queue_of = exports[42] local turn_of = exports[70] local blocked = exports[85] local hold = exports[88] local byte = exports[95] local stamp = exports[109] local machine = exports[111] -- luacheck: ignore 211
 --@pool/worker/turns.lua:3
 local function blocking(class)
   if account('p').paused then return 'p', 2251799813685248 end
@@ -3586,15 +3586,13 @@ end
 
 function machine.return_turn(task)
   if task.state ~= 114 then return end
-  local own = queue_of(task).class
-  for _, class in ipairs({ own, unpack(extension.epoch > 0 and machine.covering(own) or {}) }) do
-    local each = queue(class, task.spec.tenant)
-    if each.size > 0 and each.turn > task.order then
-      if each.held == 0 then remove(turn_of(each), class.turns) end
-      each.turn, each.is_changed = task.order, true
-      if each.held == 0 then insert(turn_of(each), class.turns) end
-    end
-  end
+  local class = queue_of(task).class
+  local each = queue(class, task.spec.tenant)
+  if each.size == 0 or each.turn <= task.order then return end
+  if each.held == 0 then remove(turn_of(each), class.turns) end
+  if extension.epoch > 0 then machine.move_suspended(class, each.tenant, each.turn, task.order) end
+  each.turn, each.is_changed = task.order, true
+  if each.held == 0 then insert(turn_of(each), class.turns) end
 end
 --@pool/modules.lua:28
 end,
@@ -4029,7 +4027,6 @@ local function covering(class)
   end
   return found
 end
-machine.covering = covering
 
 function machine.seat(worker) return record('>I4I4I8B', get(merged_key(0, 'w') .. worker)) end
 
@@ -4104,6 +4101,17 @@ local function suspend(merged, class, tenant)
   local is_first = not first(suspended)
   insert(suspended .. number(queue(class, tenant).turn or 0) .. tenant, suspended)
   if is_first then machine.resume_queue(merged, class) end
+end
+
+function machine.move_suspended(class, tenant, from, to)
+  for _, merged in ipairs(covering(class)) do
+    local suspended = merged.prefix .. 's' .. class.key
+    local entry = suspended .. number(from) .. tenant
+    if range(entry, 1)[1] == entry then
+      remove(entry, suspended)
+      insert(suspended .. number(to) .. tenant, suspended)
+    end
+  end
 end
 
 

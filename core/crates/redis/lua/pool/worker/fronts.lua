@@ -28,7 +28,6 @@ local function covering(class)
   end
   return found
 end
-machine.covering = covering
 
 function machine.seat(worker) return record('<Seat>', get(merged_key(<MergedKey.DIRECTORY>, '<MergedKey.SEAT>') .. worker)) end
 
@@ -103,6 +102,17 @@ local function suspend(merged, class, tenant)
   local is_first = not first(suspended)
   insert(suspended .. number(queue(class, tenant).turn or 0) .. tenant, suspended)
   if is_first then machine.resume_queue(merged, class) end
+end
+
+function machine.move_suspended(class, tenant, from, to)
+  for _, merged in ipairs(covering(class)) do
+    local suspended = merged.prefix .. '<MergedKey.SUSPENDED>' .. class.key
+    local entry = suspended .. number(from) .. tenant
+    if range(entry, 1)[1] == entry then
+      remove(entry, suspended)
+      insert(suspended .. number(to) .. tenant, suspended)
+    end
+  end
 end
 
 -- The entry of the first front whose kind is not held for its tenant. Without one: nil, and when the first of the others may start.

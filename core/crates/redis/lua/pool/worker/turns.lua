@@ -58,13 +58,11 @@ end
 
 function machine.return_turn(task)
   if task.state ~= <State.Ready> then return end
-  local own = queue_of(task).class
-  for _, class in ipairs({ own, unpack(extension.epoch > 0 and machine.covering(own) or {}) }) do
-    local each = queue(class, task.spec.tenant)
-    if each.size > 0 and each.turn > task.order then
-      if each.held == 0 then remove(turn_of(each), class.turns) end
-      each.turn, each.is_changed = task.order, true
-      if each.held == 0 then insert(turn_of(each), class.turns) end
-    end
-  end
+  local class = queue_of(task).class
+  local each = queue(class, task.spec.tenant)
+  if each.size == 0 or each.turn <= task.order then return end
+  if each.held == 0 then remove(turn_of(each), class.turns) end
+  if extension.epoch > 0 then machine.move_suspended(class, each.tenant, each.turn, task.order) end
+  each.turn, each.is_changed = task.order, true
+  if each.held == 0 then insert(turn_of(each), class.turns) end
 end

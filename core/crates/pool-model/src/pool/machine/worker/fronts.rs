@@ -23,7 +23,7 @@ pub(crate) struct Front {
 
 impl Machine<'_> {
     /// The merged classes that cover a class.
-    pub(crate) fn covering(&self, class: &[u8]) -> Vec<Class> {
+    fn covering(&self, class: &[u8]) -> Vec<Class> {
         let class = self.is_merged().then(|| Class::parse(class)).flatten();
         let Some(class) = class.filter(|class| class.mode == 0) else { return Vec::new() };
         if let Some(worker) = class.worker {
@@ -144,6 +144,18 @@ impl Machine<'_> {
         self.store.insert(suspended.number(queue.turn).then(tenant));
         if is_first {
             self.resume_queue(merged, class);
+        }
+    }
+
+    /// Follows a change of a queue's turn. An entry with the old one would give its tenant a second turn.
+    pub(crate) fn move_suspended(&mut self, class: &Class, tenant: &str, from: u64, to: u64) {
+        for merged in self.covering(&class.key) {
+            let suspended = self.suspended_key(&merged, class);
+            let entry = suspended.clone().number(from).then(tenant);
+            if self.page(&entry, 1).contains(&entry) {
+                self.store.remove(&entry);
+                self.store.insert(suspended.number(to).then(tenant));
+            }
         }
     }
 

@@ -88,18 +88,18 @@ impl Machine<'_> {
     /// Undoes the loss of a turn to a task that was sent back. Otherwise the same tenant could be refused in each round.
     pub(crate) fn return_turn(&mut self, id: &str) {
         let Some(task) = self.task(id).filter(|task| task.head.state == State::Ready) else { return };
-        let own = Class::key_of(&task);
+        // Not in a merged class: there, the refusals in its other kinds would always put a tenant with old tasks in front.
+        let Some(class) = Class::parse(&Class::key_of(&task)) else { return };
         let tenant = &*task.spec.tenant;
         let turn = task.head.order;
-        for class in Class::parse(&own).into_iter().chain(self.covering(&own)) {
-            let key = self.queue_key(&class, tenant);
-            let Some(queue) = self.record::<Queue>(&key).filter(|queue| queue.turn > turn) else { continue };
-            if !queue.held {
-                self.store.remove(&self.turns_key(&class).number(queue.turn).then(tenant));
-                self.store.insert(self.turns_key(&class).number(turn).then(tenant));
-            }
-            self.put(&key, Queue { turn, ..queue }.encode());
+        let key = self.queue_key(&class, tenant);
+        let Some(queue) = self.record::<Queue>(&key).filter(|queue| queue.turn > turn) else { return };
+        if !queue.held {
+            self.store.remove(&self.turns_key(&class).number(queue.turn).then(tenant));
+            self.store.insert(self.turns_key(&class).number(turn).then(tenant));
         }
+        self.move_suspended(&class, tenant, queue.turn, turn);
+        self.put(&key, Queue { turn, ..queue }.encode());
     }
 
     /// The limit that blocks a whole class, and until when.
