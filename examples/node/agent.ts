@@ -29,12 +29,11 @@ async function answer(job: Job<string>, history: string[]): Promise<string> {
 async function agent(job: Job<string>): Promise<void> {
   const history = [job.payload];
   while (true) {
-    const turn = `turn-${history.length}`;
-    const said = await job.once(turn, () => answer(job, history), POLICY);
+    const said = await job.once(`turn-${history.length}`, () => answer(job, history), POLICY);
     if (!said.endsWith("?")) return;
     await job.publish("question", said);
     const isApproved = await job.nextMessage<boolean>("approvals");
-    history.push(said, isApproved ? await job.once(`${turn}-refund`, refund) : "refused");
+    history.push(said, isApproved ? await job.once(`refund-${history.length}`, refund) : "refused");
   }
 }
 
@@ -47,17 +46,15 @@ async function show(task: Task<string>): Promise<void> {
   process.stdout.write(chunks.join(""));
 }
 
-async function approve(task: Task<string>): Promise<void> {
-  await task.published("question", { timeoutMs: 600_000 });
-  await task.notify("approvals", true);
-}
-
 const client = await open(process.argv[2] ?? "memory://");
 const pool = await client.pool("agents", { codec: json<string>() });
 const worker = await pool.work({ agent });
 
 const task = await pool.enqueue("agent", "My pen leaks.");
-await Promise.all([show(task), approve(task)]);
+const showing = show(task);
+await task.published("question", { timeoutMs: 600_000 });
+await task.notify("approvals", true);
+await showing;
 
 await worker.close();
 await client.close();

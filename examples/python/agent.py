@@ -29,14 +29,13 @@ async def agent(job: ponos.Job[str]) -> None:
 
     history = [job.payload]
     while True:
-        turn = f"turn-{len(history)}"
-        text = await job.once(turn, answer, retries=3, retry_after=0.01)
+        text = await job.once(f"turn-{len(history)}", answer, retries=3, retry_after=0.01)
         if not text.endswith("?"):
             return
         await job.publish("question", text)
         is_approved = await job.next_message("approvals", type=bool)
         if is_approved:  # the sleep stands for a tool
-            await job.once(f"{turn}-refund", lambda: asyncio.sleep(0))
+            await job.once(f"refund-{len(history)}", lambda: asyncio.sleep(0))
         history += [text, "refunded" if is_approved else "refused"]
 
 
@@ -47,17 +46,15 @@ async def show(task: ponos.Task[str]) -> None:
     print("".join(chunks), end="")
 
 
-async def approve(task: ponos.Task[str]) -> None:
-    await task.published("question", timeout=600.0)
-    await task.notify("approvals", True)
-
-
 async def main() -> None:
     async with ponos.open(sys.argv[1] if len(sys.argv) > 1 else "memory://") as client:
         pool = await client.pool("agents", codec=ponos.json)
         async with pool.work({"agent": agent}):
             task = await pool.enqueue("agent", "My pen leaks.")
-            await asyncio.gather(show(task), approve(task))
+            showing = asyncio.create_task(show(task))
+            await task.published("question", timeout=600.0)
+            await task.notify("approvals", True)
+            await showing
 
 
 asyncio.run(main())

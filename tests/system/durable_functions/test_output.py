@@ -63,7 +63,8 @@ def test_through_a_kill_and_a_freeze_from_every_cursor(engine, parts):
                     worker.kill()
                     worker = start("frozen")
                 elif item.text == "frozen:b10 ":
-                    worker.send_signal(signal.SIGSTOP)
+                    # On SQLite, a process that freezes during a write blocks all other writers.
+                    worker.send_signal(signal.SIGKILL if engine.url.startswith("sqlite") else signal.SIGSTOP)
                     start("last")
                 elif item.text == "last:b0 ":
                     worker.send_signal(signal.SIGCONT)
