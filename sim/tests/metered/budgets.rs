@@ -342,3 +342,23 @@ fn a_refused_spend_does_not_count_for_a_rate() {
         assert_eq!(provider.calls_by_tenant()[""], 5);
     });
 }
+
+#[test]
+fn a_refusal_does_not_make_a_spend_beside_it_count_twice() {
+    async fn ask(job: Job) -> Result<()> {
+        tokio::try_join!(job.spend("tokens", 60), job.spend("requests", 1)).map(drop)
+    }
+    stage(0, 2, &[], async |net| {
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
+        pool.limit_budget("tokens", Budget::new(100, ms(1_000))).await.unwrap();
+        pool.limit_budget("requests", Budget::new(1_000, 60 * MINUTE)).await.unwrap();
+        let mut fleet = Fleet::new(&net, 1, Handlers::new().on("ask", ask));
+        fleet.start(1).await;
+        for task in
+            pool.enqueue_many("ask", vec![Bytes::new(); 20], BatchOptions::default()).await.unwrap().tasks
+        {
+            task.result().await.unwrap();
+        }
+        assert_eq!(pool.budgets().await.unwrap()[0].used, 20);
+    });
+}

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use futures_util::future::join_all;
-use ponos::pool::{Done, Handlers, Job, KindOptions, OutputItem, Task, TaskOptions};
+use ponos::pool::{Done, Handlers, Job, KindOptions, OutputItem, ResumeOptions, Task, TaskOptions};
 use ponos::{Bytes, Error, ErrorKind, Result};
 use ponos_model::hash::mix;
 use ponos_sim::fault::{Fault, Which};
@@ -312,5 +312,59 @@ fn a_loop_that_goes_on_at_a_remembered_value_keeps_its_earlier_rounds() {
         let mut reader = Reader::default();
         reader.follow(&pool.enqueue("count", "").await.unwrap()).await;
         assert_eq!(reader.chunks.concat(), "[attempt 1]01[attempt 2]23");
+    });
+}
+
+#[test]
+fn so_does_such_a_loop_inside_a_step() {
+    async fn export(job: Job, has_failed: Arc<AtomicU64>) -> Result<()> {
+        let pages = || async {
+            for page in job.recall("next").map_or(0, |next| next[0])..4 {
+                job.output(&page.to_string())?;
+                if page == 2 && has_failed.fetch_add(1, Ordering::Relaxed) == 0 {
+                    return Err(Error::unavailable("it fails"));
+                }
+                job.remember("next", vec![page + 1]).await?;
+            }
+            Ok(Bytes::new())
+        };
+        job.step("export", pages).await.map(drop)
+    }
+    for url in [REDIS, "memory://export?crash=always"] {
+        stage(0, 2, &[], async |net| {
+            let (_client, pool) = open(&net, 0, url, 1).await;
+            let has_failed = Arc::new(AtomicU64::new(0));
+            let handlers = Handlers::new().on("export", move |job| export(job, has_failed.clone()));
+            let mut fleet = Fleet { url: url.to_owned(), ..Fleet::new(&net, 1, handlers) };
+            fleet.start(1).await;
+            let mut reader = Reader::default();
+            reader.follow(&pool.enqueue("export", "").await.unwrap()).await;
+            assert_eq!(reader.chunks.concat(), "0123", "{url}");
+        });
+    }
+}
+
+#[test]
+fn a_step_that_an_operator_has_forgotten_writes_at_its_old_place() {
+    async fn edit(job: Job) -> Result<Done> {
+        let draft = async { job.output("draft ").map(|()| Bytes::new()) };
+        job.once("draft", draft).await?;
+        job.output("| ")?;
+        let review = async { job.output(&String::from_utf8_lossy(job.payload())).map(|()| Bytes::new()) };
+        job.once("review", review).await?;
+        Ok(Done::GiveUp("refused".to_owned()))
+    }
+    stage(0, 2, &[], async |net| {
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
+        let mut fleet = Fleet::new(&net, 1, Handlers::new().on("edit", edit));
+        fleet.start(1).await;
+        for review in ["review", ""] {
+            let task = pool.enqueue("edit", review).await.unwrap();
+            task.result().await.unwrap_err();
+            task.resume_with(None, ResumeOptions::default().forget("draft")).await.unwrap();
+            task.result().await.unwrap_err();
+            let texts: Vec<_> = task.output().await.unwrap().into_iter().map(|item| item.text).collect();
+            assert_eq!(texts.concat(), format!("draft | {review}"));
+        }
     });
 }

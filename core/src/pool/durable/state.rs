@@ -66,6 +66,8 @@ pub(crate) struct RunState {
     pub(super) is_flushing_output: Mutex<bool>,
     /// Whether a page of output was not stored. It is locked while one is on its way to the engine.
     pub(super) has_lost_page: tokio::sync::Mutex<bool>,
+    /// Each spend shares it until its answer is noted. A refused one waits for the others, before it sends the task back.
+    pub(super) asking: tokio::sync::RwLock<()>,
     /// Is held while stored receipts are changed.
     pub(super) settling: tokio::sync::Mutex<()>,
     pub(super) spends: Mutex<Spends>,

@@ -15,6 +15,13 @@ use crate::pool::worker::runner::Runner;
 use crate::step::{Companion, StepBuilder};
 
 impl Job {
+    /// Gives a warning once for its kind.
+    pub(super) fn warn_once(&self, message: &'static str) {
+        if self.runner.pool.shared.warnings.is_first(message, &self.run.task.spec.kind) {
+            tracing::warn!(id = ?self.id(), kind = ?self.kind(), "{message}");
+        }
+    }
+
     /// Applies a command, together with a step if there is one. `settle` gets the reply, unless it was refused. All this also happens if
     /// the handler stops waiting for it.
     pub(crate) async fn write(

@@ -19,6 +19,7 @@ use ponos_pool_model::pool::metering::budget::{DueHold, MAX_UNITS, Rates, Receip
 use ponos_pool_model::pool::metering::hold::TimedHold;
 use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
+use tokio::sync::RwLockReadGuard;
 
 use crate::pool::control::budgets::LONGEST_PERIOD;
 use crate::pool::durable::calls::origin::Origin;
@@ -129,11 +130,14 @@ impl Job {
         self.check_run()?;
         let call = self.try_of(origin)?.map(|(call, _)| call);
         let is_stored = call.is_none() && self.run.journal().replay.take_spend(budget);
+        let owner = self.run.owner_of_permit();
         let mut receipt = None;
+        let _asking;
         if call.is_some() || !(is_stored || is_replaying) {
             let _no_suspension = self.work(budget)?;
             self.check_tenants_of_call(budget).await?;
-            let slot = self.until_granted(call, budget, estimate).await?;
+            let slot;
+            (slot, _asking) = self.until_granted(&owner, call, budget, estimate).await?;
             receipt = Some(Receipt {
                 number: 0,
                 budget: budget.into(),
@@ -142,7 +146,7 @@ impl Job {
                 is_of_step: call.is_some(),
             });
         } else {
-            self.warn_of_replayed_spend();
+            self.warn_once("a replay does not count a spend outside of steps, nor its settle: spend inside the step that makes the request");
         }
         let spends = &mut *self.run.durable.spends.lock();
         spends.count += 1;
@@ -163,15 +167,8 @@ impl Job {
         Ok(format!("{}-{}", self.fence(), spends.count))
     }
 
-    fn warn_of_replayed_spend(&self) {
-        const MESSAGE: &str = "a replay does not count a spend outside of steps, nor its settle: spend inside the step that makes the request";
-        if self.runner.pool.shared.warnings.is_first(MESSAGE, &self.run.task.spec.kind) {
-            tracing::warn!(id = ?self.id(), kind = ?self.kind(), "{MESSAGE}");
-        }
-    }
-
-    /// A tenant's rate has to count only its own tasks, and hold only those. So a call of several tenants goes back, and from then on
-    /// this worker gathers each tenant apart.
+    /// A tenant's rate has to count only its own tasks, and hold only those. So a call of several tenants goes back, unless it
+    /// has paid something, and from then on this worker gathers each tenant apart.
     async fn check_tenants_of_call(&self, budget: &str) -> Result<()> {
         let runs = self.run.runs_of_call();
         let is_of_one_tenant = runs.iter().all(|run| run.task.spec.tenant == self.run.task.spec.tenant);
@@ -185,26 +182,38 @@ impl Job {
             return Ok(());
         }
         self.runner.gather_tenants_apart();
-        Err(self.go_back())
+        let _alone = runs[0].durable.asking.write().await;
+        if self.loses_nothing_by_stopping() { Err(self.go_back()) } else { Ok(()) }
     }
 
     /// Returns the slot that counts the spend.
-    async fn until_granted(&self, call: Option<CallId>, budget: &str, cost: u64) -> Result<u64> {
+    async fn until_granted<'a>(
+        &self,
+        owner: &'a Run,
+        call: Option<CallId>,
+        budget: &str,
+        cost: u64,
+    ) -> Result<(u64, RwLockReadGuard<'a, ()>)> {
         let began = time::now();
         let _refusal = Refusal::new(&self.run, call);
         let mut waiting = None;
         let mut wait = BudgetWait { fence: self.fence(), budget: budget.into(), ..BudgetWait::default() };
-        let slot = loop {
+        let granted = loop {
+            let asking = owner.durable.asking.read().await;
+            self.check_run()?;
             let goes_back = self.loses_nothing_by_stopping();
             let Spent { slot, due, asks_at, is_of_tenant, holds } =
                 self.ask_budget(budget, cost, goes_back).await?;
             if slot > 0 {
-                break slot;
+                break (slot, asking);
             }
+            drop(asking);
             self.store_holds(holds).await;
+            let alone = owner.durable.asking.write().await;
             if goes_back && self.loses_nothing_by_stopping() {
                 return Err(self.go_back());
             }
+            drop(alone);
             if wait.due != due {
                 wait = BudgetWait { is_of_tenant, due, ..wait };
                 self.write_part(part::BUDGET_WAIT, wait.encode()).await?;
@@ -221,7 +230,7 @@ impl Job {
         if wait.due > 0 {
             self.write_part(part::BUDGET_WAIT, BudgetWait::default().encode()).await?;
         }
-        Ok(slot)
+        Ok(granted)
     }
 
     async fn ask_budget(&self, budget: &str, cost: u64, goes_back: bool) -> Result<Spent> {
@@ -320,6 +329,10 @@ impl Job {
             .find(|run| run.task.head.fence == fence && run.has_receipt(number));
         let open = match &run {
             Some(run) => run.durable.spends.lock().receipts.remove(&number),
+            None if fence < self.run.task.head.order && !self.run.is_gathered() => {
+                self.warn_once("a receipt of another task, or from before again, is not settled: its estimate stays spent");
+                None
+            }
             None if fence < self.fence() => self.take_stored_receipt(fence, number).await?,
             None => None,
         };

@@ -287,6 +287,7 @@ impl Job {
         self.check_total_size(name, result.len())?;
         self.note_activity();
         let point = self.crash_before("remember", name)?;
+        self.mark_round(name, &result);
         if !self.is_workflow() {
             self.run.journal().replay.move_cursor(name, &result);
         } else if self.run.durable.functions.lock().is_empty() {

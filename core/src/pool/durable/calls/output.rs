@@ -104,10 +104,25 @@ impl Job {
         });
     }
 
+    /// To be called before a value is remembered. A step that goes on at this value keeps the output of its earlier rounds.
+    pub(super) fn mark_round(&self, name: &str, value: &[u8]) {
+        const UNKNOWN: &str = "several steps run, so remember cannot keep the output of its step for a retry: run such steps one by one, or as children";
+        if !self.run.has_output() {
+            return;
+        }
+        match self.try_of(Origin::in_rust()) {
+            Ok(Some((_, step))) => self.run.output().mark_round(step, name, value),
+            Ok(None) => {}
+            Err(_) => self.warn_once(UNKNOWN),
+        }
+    }
+
     /// A try of this step has ended without a result. A handler that is stopped keeps its output until it runs again.
     pub(super) fn discard_output_of(&self, step: &str) {
         if self.run.has_output() && self.records_errors() {
-            self.run.output().discard_step(step);
+            let journal = self.run.journal();
+            self.run.output().discard_step(step, &journal);
+            drop(journal);
             self.runner.flush_output_soon(&self.run);
         }
     }

@@ -58,6 +58,10 @@ structs! {
         pub checkpoint: SmolStr,
         /// The hash of the value that the checkpoint must have, if that can be replaced; otherwise 0.
         pub value_hash: u64,
+        /// The step that has remembered that value; empty for none. Its next try goes on there.
+        pub step: SmolStr,
+        /// How many chunks of that step stay.
+        pub step_chunks: u32,
     }
 
     /// One write of output.

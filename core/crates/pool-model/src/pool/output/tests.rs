@@ -57,7 +57,7 @@ fn a_reader_gets_the_stored_list_from_every_cursor() {
             let step = ["a", "b", "c"][(chance / 16 % 3) as usize];
             match chance % 16 {
                 0 | 1 => {
-                    writer.discard_step(step);
+                    writer.discard_step(step, &Journal::default());
                     written.retain(|(other, _)| *other != step);
                 }
                 // A failover loses pages, and the next run finds that no step is done.
@@ -103,7 +103,7 @@ fn a_new_generation_discards_nothing_and_bounds_the_stored_bytes() {
     for _ in 0..30 {
         writer.write(Some("failing".into()), vec![b'x'; 1 << 20].into(), &journal).unwrap();
         store(&mut writer, &mut stored, Flush::Changes);
-        writer.discard_step("failing");
+        writer.discard_step("failing", &Journal::default());
         assert!(stored.pages.iter().map(|page| page.encode().len()).sum::<usize>() < 3 * MAX_OUTPUT_BYTES);
     }
     store(&mut writer, &mut stored, Flush::Changes);

@@ -1,6 +1,7 @@
 //! The output of a run: which chunks count, and which page is stored next.
 //!
-//! A chunk of a step counts if that step is done. A chunk outside of steps counts if a checkpoint has followed it, or its run ends the task.
+//! A chunk of a step counts if that step is done, or has remembered a value behind it.
+//! A chunk outside of steps counts if a checkpoint has followed it, or its run ends the task.
 //! A replay writes such chunks again. That is silent if the text is the same, and otherwise the new text takes the place of the old one.
 //! Relies on: each page is stored before the next one, and before the checkpoint or the end that follows it.
 
@@ -65,6 +66,8 @@ pub struct Writer {
     /// How many chunks are outside of steps, and how many of those a stored checkpoint follows.
     outside: u32,
     confirmed: u32,
+    /// How many chunks each step has.
+    of_steps: BTreeMap<SmolStr, u32>,
     /// The chunks of earlier runs that this one has not passed yet.
     unreplayed: Range<usize>,
     /// None of them before this index is a chunk of a step. It saves a search for each chunk.
@@ -73,6 +76,12 @@ pub struct Writer {
     has_new_output: bool,
     has_new_values: bool,
     sent: Sent,
+}
+
+/// Whether the checkpoint of a mark is stored, with its value.
+fn is_stored(mark: &Mark, journal: &Journal) -> bool {
+    let stored = journal.get(&mark.checkpoint);
+    stored.is_some_and(|stored| mark.value_hash == 0 || mark.value_hash == hash::stable(&stored.value))
 }
 
 impl Writer {
@@ -131,6 +140,8 @@ impl Writer {
                 return Ok(());
             }
             place = self.make_room(&source, journal);
+        } else if !self.unreplayed.is_empty() && !self.may_skip_rounds(journal) {
+            place = self.place_of_step(journal);
         }
         let chunk = Chunk::behind(self.hash_before(place), source, text);
         let bytes = self.bytes + chunk.bytes();
@@ -144,6 +155,9 @@ impl Writer {
         }
         self.bytes = bytes;
         self.outside += u32::from(!chunk.source.is_step);
+        if chunk.source.is_step {
+            *self.of_steps.entry(chunk.source.step.clone()).or_default() += 1;
+        }
         self.chunks.push(chunk);
         Ok(())
     }
@@ -198,17 +212,29 @@ impl Writer {
         if self.unreplayed.is_empty() { self.chunks.len() } else { self.unreplayed.start }
     }
 
+    /// The place of a step's new chunk. A step that an operator has made run again comes before those that follow it.
+    fn place_of_step(&mut self, journal: &Journal) -> usize {
+        self.pass_finished_steps(&Source::default(), journal);
+        match self.chunks[..self.unreplayed.end].get(self.next_step) {
+            Some(next) if !journal.replay.has_begun(&next.source.step) => return self.unreplayed.start,
+            None if !self.unreplayed.is_empty() => self.end_replay(journal),
+            _ => {}
+        }
+        self.chunks.len()
+    }
+
     fn may_skip_rounds(&self, journal: &Journal) -> bool {
         journal.replay.cursor() != 0
             || (!journal.is_workflow && self.marks.iter().any(|mark| mark.value_hash != 0))
     }
 
-    /// Puts a chunk outside of steps before the unreplayed ones.
+    /// Puts a chunk before the unreplayed ones.
     fn insert(&mut self, place: usize, chunk: Chunk) {
         let outside_before = self.chunks[..place].iter().filter(|chunk| !chunk.source.is_step).count() as u32;
+        let is_outside = !chunk.source.is_step;
         self.chunks.insert(place, chunk);
         self.unreplayed = place + 1..self.unreplayed.end + 1;
-        self.recount_marks(|chunks| chunks + u32::from(chunks > outside_before));
+        self.recount_marks(|chunks| chunks + u32::from(is_outside && chunks > outside_before));
         self.note_change_from(place);
     }
 
@@ -246,6 +272,21 @@ impl Writer {
         self.outside
     }
 
+    /// To be called before a step remembers this value. If that is stored, the chunks of the step so far stay.
+    pub fn mark_round(&mut self, step: SmolStr, checkpoint: &str, value: &[u8]) {
+        if let Some(&step_chunks) = self.of_steps.get(&step) {
+            let value_hash = hash::stable(value);
+            self.marks.push(Mark {
+                chunks: self.outside,
+                checkpoint: checkpoint.into(),
+                value_hash,
+                step,
+                step_chunks,
+            });
+            self.has_new_output = true;
+        }
+    }
+
     /// The checkpoint of a mark is stored.
     pub fn confirm(&mut self, chunks: u32) {
         self.confirmed = self.confirmed.max(chunks);
@@ -267,8 +308,8 @@ impl Writer {
     }
 
     /// Discards the chunks of a try that has not succeeded.
-    pub fn discard_step(&mut self, name: &str) {
-        self.discard(|_, source| source.is_step && source.step == name);
+    pub fn discard_step(&mut self, name: &str, journal: &Journal) {
+        self.discard_tries(journal, |step| step == name);
     }
 
     /// Discards the chunks of all steps that are not done.
@@ -276,18 +317,26 @@ impl Writer {
         let is_done = |name: &str| {
             journal.get(name).is_some_and(|stored| stored.checkpoint.state == CheckpointState::Done)
         };
-        self.discard(|_, source| source.is_step && !is_done(&source.step));
+        self.discard_tries(journal, |step| !is_done(step));
+    }
+
+    /// Discards what some steps have written since they last remembered a value.
+    fn discard_tries(&mut self, journal: &Journal, has_failed: impl Fn(&str) -> bool) {
+        let rounds = self.marks.iter().filter(|mark| mark.step_chunks > 0 && is_stored(mark, journal));
+        let mut staying: BTreeMap<_, _> = rounds.map(|mark| (mark.step.clone(), mark.step_chunks)).collect();
+        self.discard(|_, source| match staying.get_mut(&source.step) {
+            Some(count @ 1..) => {
+                *count -= 1;
+                false
+            }
+            _ => source.is_step && has_failed(&source.step),
+        });
     }
 
     /// Discards all that another run would write again.
     pub fn discard_unconfirmed(&mut self, journal: &Journal) {
         self.discard_unfinished_steps(journal);
-        let is_stored = |mark: &Mark| {
-            let stored = journal.get(&mark.checkpoint);
-            stored
-                .is_some_and(|stored| mark.value_hash == 0 || mark.value_hash == hash::stable(&stored.value))
-        };
-        let marks = self.marks.iter().rposition(is_stored).map_or(0, |last| last + 1);
+        let marks = self.marks.iter().rposition(|mark| is_stored(mark, journal)).map_or(0, |last| last + 1);
         // Such a mark would count later, when its checkpoint is stored behind other chunks.
         self.has_new_output |= marks < self.marks.len();
         self.marks.truncate(marks);
@@ -350,6 +399,10 @@ impl Writer {
     fn count_chunks(&mut self) {
         self.bytes = self.chunks.iter().map(Chunk::bytes).sum();
         self.outside = self.chunks.iter().filter(|chunk| !chunk.source.is_step).count() as u32;
+        self.of_steps.clear();
+        for chunk in self.chunks.iter().filter(|chunk| chunk.source.is_step) {
+            *self.of_steps.entry(chunk.source.step.clone()).or_default() += 1;
+        }
     }
 
     fn hash_before(&self, index: usize) -> u64 {
