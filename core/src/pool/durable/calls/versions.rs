@@ -23,7 +23,7 @@ impl Job {
     pub async fn is_new(&self, change: &str) -> Result<bool> {
         let is_new = || {
             let journal = self.run.journal();
-            (!journal.is_behind() && !journal.replay.is_before_last_error()).to_string()
+            (!journal.is_behind() && !journal.is_before_retried_call()).to_string()
         };
         self.fixed_value(change, false, is_new).await.map_err(|error| error.at("job.is_new", self.kind()))
     }

@@ -489,19 +489,6 @@ impl Replay {
         !self.required.is_empty()
     }
 
-    /// Whether the last run has ended at the error of a call that this one has yet to make. A retry does not require that call.
-    #[must_use]
-    pub fn is_before_last_error(&self) -> bool {
-        let last = self.events().iter().rev().find_map(|event| match event {
-            Event::Delivered(delivery) => Some(delivery),
-            _ => None,
-        });
-        !self.is_live
-            && last.is_some_and(|last| {
-                matches!(last.end, CallEnd::Error | CallEnd::TimedOut) && !self.has_begun(&last.name)
-            })
-    }
-
     pub(super) fn required_count(&self) -> usize {
         self.required.len()
     }

@@ -98,6 +98,16 @@ impl Journal {
         self.path.is_repaired
     }
 
+    /// Whether earlier runs have ended at a call that this one has yet to make, and whose checkpoint a retry has deleted.
+    #[must_use]
+    pub fn is_before_retried_call(&self) -> bool {
+        let last = self.replay.events().iter().rev().find_map(|event| match event {
+            Event::Delivered(delivery) => Some(&delivery.name),
+            _ => None,
+        });
+        last.is_some_and(|name| self.get(name).is_none() && !self.replay.has_begun(name))
+    }
+
     /// The oldest call of an earlier run that this one has not made.
     #[must_use]
     pub fn first_unreached(&self) -> Option<&SmolStr> {
