@@ -1,23 +1,26 @@
 #!/usr/bin/env bash
-# Runs the tests of the last release, with its examples, on the packages of this tree: tools/test/released-tests.sh python|node|go|kotlin|rust
-# tests/records/outdated.txt lists the tests that are left out, and why.
+# Runs the tests of a release, with its examples, on the packages of this tree: tools/test/released-tests.sh VERSION python|node|go|kotlin|rust
+# tests/records/outdated/VERSION.txt lists the tests that are left out, and why.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 source tools/setup/path.sh
 
-commit=533c145e
-language=${1:?name a language}
+declare -A commits=([0.3.0]=0ab5575c [0.4.0]=533c145e)
+version=${1:?name a version}
+commit=${commits[$version]:?name one of these versions: ${!commits[*]}}
+language=${2:?name a language}
 root=$PWD
 installed=$root/target/installed
-released=$root/target/released/tests-$language
+released=$root/target/released/tests-$version-$language
 export PONOS_ROOT=$released PONOS_INSTALLED=$installed PYTHONDONTWRITEBYTECODE=1
 # The old tests have the layout, marks and variables of their release. All that its `make ci` ran are run, at that size.
 export PONOS_CI=1 PONOS_FULL=''
 
 # The names of the outdated tests, as a regular expression. Without any, it matches only an empty name.
-outdated=$(sed -n "s/^$language: //p" tests/records/outdated.txt | paste -s -d '|')
+outdated=$(sed -n "s/^$language: //p" "tests/records/outdated/$version.txt" | paste -s -d '|')
 
 run_python() {
+    touch "$released/pytest.ini" # Without one, pytest would take that of this tree.
     cd "$installed/python"
     bin/python -m pytest -p no:cacheprovider -ra --config-file "$released/pytest.ini" "$released/bindings-python/tests" \
         -m '' -k "${outdated:+not (${outdated//|/ or })}"
@@ -28,9 +31,11 @@ run_node() {
     cd "$released/user"
     cp -R "$installed"/node/{package.json,node_modules} "$released/bindings-node/tests" .
     ln -s "$root/bindings-node/node_modules" "$released/bindings-node"
+    local files
+    mapfile -t files < <(find tests -name '*.test.*js' | sort)
     # Node 20 cannot leave out a test by its name, so a function that does nothing replaces `test`.
-    sed -i -E "s/^ *test(\(\"($outdated)\")/(() => {})\1/" tests/{,ci/}*.test.*js
-    node --test --test-concurrency=2 --test-reporter=spec tests/{,ci/}*.test.*js
+    sed -i -E "s/^ *test(\(\"($outdated)\")/(() => {})\1/" "${files[@]}"
+    node --test --test-concurrency=2 --test-reporter=spec "${files[@]}"
 }
 
 # Go's tests are a part of the package, so they replace those in a copy of the installed module.
