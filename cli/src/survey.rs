@@ -75,8 +75,7 @@ async fn examine(
 }
 
 fn parts_differ(difference: String) -> Problem {
-    let remedy =
-        "repeat the call that has set it, or start a worker or consumer, which makes the parts agree";
+    let remedy = "repeat the call that has set or deleted it; for a pause or a limit, it is enough to start a worker or consumer";
     Problem::new(Severity::Critical, "parts_differ", difference, remedy)
 }
 

@@ -1,7 +1,7 @@
 //! Read repair of the settings that all parts of an object share.
 //!
 //! No client is in charge. One that has seen a part fail, or finds it new, compares all parts before that part takes work. A new part
-//! gets what the others have. Among the others, the [majority](ponos_model::parts::majority) decides.
+//! gets what the others have. Among the others, the [majority](ponos_model::parts::majority) decides, unless that would remove data.
 
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
@@ -31,7 +31,7 @@ pub(crate) struct Doubts {
 pub(crate) struct Correction<C> {
     pub(crate) index: usize,
     pub(crate) change: C,
-    /// Whether the part is new, and lacks something. Then it need not wait.
+    /// Whether the part is new and lacks something, or would remove data meanwhile. Then it need not wait.
     pub(crate) is_certain: bool,
 }
 

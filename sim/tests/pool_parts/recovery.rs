@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
-use ponos::pool::{Budget, PoolOptions, TaskOptions, Whose};
+use ponos::pool::{Budget, Limit, PoolOptions, TaskOptions, Whose};
 use ponos::stream::{PublishOptions, ReaderOptions, SinkOptions, Start};
 use ponos::{MetricsOptions, Sink, Stream, StreamOptions, Ttl};
 use ponos_sim::fault::{Cause, Failover, Fault};
@@ -13,7 +13,7 @@ use ponos_test_support::Chance;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::random_controls::{FAULT_AFTER, PHASE_TIME, run};
-use super::{PART_COUNT, POOL_NAME, Runs, connect, in_part, ms, open};
+use super::{PART_COUNT, POOL_NAME, Runs, connect, in_part, ms, open, running};
 
 const fn outage(key: &'static str, cause: Cause, takes: u64) -> Fault {
     Fault::Failover(Failover { key, cause, takes, loses: false })
@@ -264,6 +264,33 @@ fn a_deleted_group_does_not_come_back_with_a_snapshot() {
         let sink = stream.sink("g").await.unwrap();
         publish_to_all(&stream, "new").await;
         assert_eq!(count_topics(&sink).await, [0, KEY_COUNT]);
+    });
+}
+
+#[test]
+fn a_snapshot_of_half_of_the_parts_brings_back_no_shorter_retention_and_no_removed_limit() {
+    stage_on(Cluster, 1, 2, &OLD_SNAPSHOT, async |net| {
+        let began = Instant::now();
+        // The fault hits the shard of this scope, which has its first part.
+        let shop = connect(&net, 0).await.scope("shop");
+        let short = StreamOptions::default().parts(2).ttl(Ttl::Fixed(ms(100_000))).max_len(200);
+        publish_to_all(&shop.stream_with("events", short).await.unwrap(), "old").await;
+        let pool = shop.pool_with("jobs", PoolOptions::default().parts(2)).await.unwrap();
+        let kind = Whose::Kind("plain".to_owned());
+        pool.limit(&kind, running(0)).await.unwrap();
+        sleep_until(began + ms(20_000)).await;
+        let long = StreamOptions::default().ttl(Ttl::Unlimited).max_len(10_000);
+        let stream = shop.stream_with("events", long).await.unwrap();
+        pool.limit(&kind, Limit::default()).await.unwrap();
+
+        sleep_until(began + ms(70_000)).await;
+        for _ in 0..10 {
+            publish_to_all(&stream, "new").await;
+        }
+        let _worker = Runs::default().work(&pool, 0, 10).await;
+        sleep_until(began + ms(150_000)).await;
+        assert_eq!(stream.info().await.unwrap().unwrap().len, 11 * KEY_COUNT as u64);
+        assert!(pool.limits().await.unwrap().is_empty());
     });
 }
 

@@ -28,6 +28,7 @@ async fn controls(part: &Stream) -> Result<Controls> {
     let (tail, groups, lineage) = tokio::try_join!(biased; shared.ask(), groups, shared.lineage())?;
     Ok(Controls {
         birth: if tail.is_some() { lineage.birth() } else { 0 },
+        generation: tail.as_ref().map_or(0, |tail| tail.last.generation),
         record: tail.map(|tail| tail.record).unwrap_or_default(),
         groups: groups.into_iter().collect(),
     })
@@ -46,6 +47,19 @@ impl Parted {
     #[boxed]
     async fn change(&self, index: usize, change: Change) -> Result<()> {
         let part = &self.streams[index];
+        let policy = part.shared.tracker.reading().record.policy;
+        let replaces_setting = match change {
+            Change::Limits(_) => !Policy { ttl: None, ..policy }.is_empty(),
+            Change::Deadline(_) => policy.ttl.is_some(),
+            _ => false,
+        };
+        if replaces_setting {
+            tracing::warn!(
+                stream = part.shared.id.name,
+                part = index,
+                "the parts differ in their retention, and all get the longer one: if you have shortened it lately, do that again"
+            );
+        }
         let changing = async {
             match change {
                 Change::Create => create_if_absent(part).await,

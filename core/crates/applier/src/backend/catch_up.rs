@@ -83,7 +83,7 @@ impl Remote {
                 }
                 if !has_applied && self.lacks_applier().await? {
                     return Err(Error::unavailable(
-                        "tasks or events of transactions wait, and this client may not apply them: start a worker, or use its role",
+                        "added tasks or events wait in the inbox, and this client may not apply them: start a worker, or use its role",
                     ));
                 }
             }

@@ -1,6 +1,8 @@
 //! The comparison of the parts of a stream, and the corrections that follow from it. A part has no vote on a setting that it lacks.
+//!
+//! A shard that has gone back to an old snapshot may have most parts. So no majority may remove events: of two retentions the longer
+//! one wins, and a part that may have lost a group has no vote against it.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -18,10 +20,14 @@ pub(super) const SAME_MOMENT_MS: u64 = 2_000;
 /// A part counts as new for this long after its creation.
 const NEW_PART_MS: u64 = 5_000;
 
+const NO_DEADLINE: u64 = u64::MAX;
+
 /// The settings of the whole stream, as one part has them.
 pub(super) struct Controls {
     /// When its incarnation began; 0 if it does not exist.
     pub(super) birth: u64,
+    /// When its last generation began. It has lost no write since then.
+    pub(super) generation: u64,
     pub(super) record: PolicyRecord,
     pub(super) groups: BTreeMap<String, Arc<Group>>,
 }
@@ -55,6 +61,15 @@ impl Controls {
         (!limits.is_empty()).then(|| limits.numbers())
     }
 
+    /// `None` if no time to live was named for it.
+    fn deadline(&self) -> Option<u64> {
+        self.record.policy.ttl.map(|_| self.record.deadline.unwrap_or(NO_DEADLINE))
+    }
+
+    const fn may_have_lost_writes(&self) -> bool {
+        self.generation > self.birth
+    }
+
     fn control(&self, group: &str) -> Option<&Control> {
         self.groups.get(group).map(|group| group.control())
     }
@@ -72,7 +87,8 @@ impl Comparison {
         let mut corrections: Vec<_> = absent
             .map(|(index, _)| Correction { index, change: Change::Create, is_certain: false })
             .collect();
-        corrections.extend(self.of_policy());
+        corrections.extend(self.of_limits());
+        corrections.extend(self.of_deadline());
         for name in self.group_names() {
             corrections.extend(self.of_presence(name, joined == Some(name)));
             corrections.extend(self.of_control(name));
@@ -83,7 +99,7 @@ impl Comparison {
     /// In words, for `doctor`.
     pub(super) fn differences(&self) -> Vec<String> {
         let mut differences = Vec::new();
-        if !self.outvoted(Controls::limits).is_empty() {
+        if !self.of_limits().is_empty() {
             differences.push("the parts have different limits of retention".to_owned());
         }
         let with_deadline = self.existing().filter(|(_, part)| part.record.deadline.is_some()).count();
@@ -132,25 +148,36 @@ impl Comparison {
         self.existing().filter_map(outvoted).collect()
     }
 
-    fn of_policy(&self) -> Vec<Correction<Change>> {
-        let deadlines: BTreeSet<_> = self.existing().filter_map(|(_, part)| part.record.deadline).collect();
-        let earliest_near =
-            |deadline: u64| deadlines.range(deadline.saturating_sub(SAME_MOMENT_MS)..).next().copied();
-        // Reversed, so that the earlier deadline wins a tie: the later one is that of a part which was created again.
-        let deadline = |part: &Controls| {
-            part.record.policy.ttl.map(|_| part.record.deadline.and_then(earliest_near).map(Reverse))
+    fn of_limits(&self) -> Vec<Correction<Change>> {
+        // In their stored form, a higher number keeps more events.
+        let higher =
+            |one: [u64; 6], other: [u64; 6]| std::array::from_fn(|index| one[index].max(other[index]));
+        let Some(agreed) = self.existing().filter_map(|(_, part)| part.limits()).reduce(higher) else {
+            return Vec::new();
         };
-        let limits = self.outvoted(Controls::limits).into_iter().map(|part| Correction {
-            index: part.index,
-            change: Change::Limits(Policy::from_numbers(part.agreed)),
-            is_certain: part.has_none,
-        });
-        let deadlines = self.outvoted(deadline).into_iter().map(|part| Correction {
-            index: part.index,
-            change: Change::Deadline(part.agreed.map(|Reverse(deadline)| deadline)),
-            is_certain: part.has_none,
-        });
-        limits.chain(deadlines).collect()
+        let correction = |(index, part): (usize, &Controls)| Correction {
+            index,
+            change: Change::Limits(Policy::from_numbers(agreed)),
+            // It would trim while the correction waits.
+            is_certain: part.limits().is_none() || part.may_have_lost_writes(),
+        };
+        self.existing().filter(|(_, part)| part.limits() != Some(agreed)).map(correction).collect()
+    }
+
+    fn of_deadline(&self) -> Vec<Correction<Change>> {
+        let voters = || self.existing().filter_map(|(_, part)| Some((part.birth, part.deadline()?)));
+        let Some((first_birth, _)) = voters().min() else { return Vec::new() };
+        // A part that was created again has begun its time to live anew.
+        let oldest = voters().filter(|(birth, _)| *birth <= first_birth + SAME_MOMENT_MS);
+        let agreed = oldest.map(|(_, deadline)| deadline).max().unwrap_or(NO_DEADLINE);
+        let differs =
+            |part: &Controls| part.deadline().is_none_or(|own| own.abs_diff(agreed) > SAME_MOMENT_MS);
+        let correction = |(index, part): (usize, &Controls)| Correction {
+            index,
+            change: Change::Deadline((agreed != NO_DEADLINE).then_some(agreed)),
+            is_certain: part.deadline().is_none_or(|own| own < agreed && part.may_have_lost_writes()),
+        };
+        self.existing().filter(|(_, part)| differs(part)).map(correction).collect()
     }
 
     /// A part that was created again gets every group. Other parts lack a group because it is being created or deleted, or because
@@ -164,7 +191,9 @@ impl Comparison {
         let is_new = |part: &Controls| self.now < part.birth + NEW_PART_MS;
         let is_much_younger = |part: &Controls| part.birth > oldest.birth + SAME_MOMENT_MS;
         let was_lost = |part: &Controls| is_much_younger(part) || (is_new(part) && part.birth > oldest.birth);
-        let votes_against = others.iter().filter(|(_, part)| !was_lost(part)).count();
+        let holders_safe_since = holders.iter().map(|(_, part)| part.generation).min().unwrap_or(0);
+        let may_be_older = |part: &Controls| part.generation > holders_safe_since + SAME_MOMENT_MS;
+        let votes_against = others.iter().filter(|(_, part)| !was_lost(part) && !may_be_older(part)).count();
         let mut members = holders.iter().flat_map(|(_, part)| part.groups[name].members().values());
         let is_left_over = votes_against > holders.len() + self.silent_count()
             && !members.any(|member| member.is_alive(self.now));
@@ -213,4 +242,33 @@ fn edit_towards(own: &Control, model: &Control) -> Option<Edit> {
         settings: model.settings.clone(),
         former: model.former.clone(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const BIRTH: u64 = 1_000;
+    const RESTART: u64 = 60_000;
+
+    /// Whether a join deletes a group that one of three parts has.
+    fn deletes_group(holder_generation: u64, other_generation: u64) -> bool {
+        let part = |generation, groups| {
+            Some(Controls { birth: BIRTH, generation, record: PolicyRecord::default(), groups })
+        };
+        let group = BTreeMap::from([("g".to_owned(), Arc::new(Group::new(0, None)))]);
+        let parts = vec![
+            part(holder_generation, group),
+            part(other_generation, BTreeMap::new()),
+            part(other_generation, BTreeMap::new()),
+        ];
+        let corrections = Comparison { parts, now: 2 * RESTART }.corrections(Some("g"));
+        corrections.iter().any(|correction| matches!(correction.change, Change::DeleteGroup(_)))
+    }
+
+    #[test]
+    fn parts_that_may_have_lost_a_group_do_not_outvote_it() {
+        assert!(!deletes_group(BIRTH, RESTART));
+        assert!(deletes_group(RESTART, BIRTH));
+    }
 }

@@ -134,7 +134,8 @@ impl Survey {
         if !installs.is_empty() {
             return installs;
         }
-        let Some(total) = total else { return self.forget() };
+        // The ledgers of a removed limit stay, because a part may go back to a snapshot that has the limit.
+        let Some(total) = total else { return Vec::new() };
         let peers = self.ledgers().filter_map(|(.., ledger)| Some(ledger?.peers.len())).sum();
         if self.is_complete() && are_ledgers_too_long(peers, self.parts.len()) {
             return self.change(newest.1);
@@ -208,12 +209,6 @@ impl Survey {
             }
         }
         writes
-    }
-
-    /// Deletes the ledgers of a removed limit, once no part can bring it back.
-    fn forget(&self) -> Writes {
-        let stored = self.ledgers().filter(|(.., ledger)| ledger.is_some() && self.is_complete());
-        stored.map(|(index, reading, _)| (index, self.write(reading))).collect()
     }
 
     fn draft<'a>(

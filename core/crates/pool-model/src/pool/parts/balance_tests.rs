@@ -266,8 +266,13 @@ fn one_part_can_fill_a_whole_queue() {
 }
 
 #[test]
-fn a_removed_limit_leaves_nothing() {
+fn a_removed_limit_stays_removed_when_most_parts_go_back_to_a_snapshot() {
     let mut world = World::new(running(3), [0; PART_COUNT]);
+    let snapshot = world.parts.clone();
     world.set(Limit::default());
-    assert!(world.parts.iter().all(|part| part.reading.ledger.is_empty() && part.bounds.is_none()));
+    assert!(world.parts.iter().all(|part| part.bounds.is_none()));
+    world.parts[1..].clone_from_slice(&snapshot[1..]);
+    world.settle();
+    assert!(world.parts.iter().all(|part| part.bounds.is_none()));
+    assert!(world.survey().balance().is_empty());
 }

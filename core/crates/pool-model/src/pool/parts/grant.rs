@@ -39,7 +39,7 @@ structs! {
     pub struct Ledger {
         /// Rises when the limit is changed. Units do not move between versions.
         pub version: u64,
-        /// The whole limit, from [`Limit::bounds`]. It is empty while the limit is being removed.
+        /// The whole limit, from [`Limit::bounds`]. It is empty if the limit has been removed.
         pub limit: Bytes,
         /// The units that this part has issued.
         pub issued: Units,

@@ -298,7 +298,13 @@ impl Process {
         if self.peer.skew().ignored > 0 {
             why.push(format!("the clock of another peer differs by {} ms", self.peer.skew().ahead));
         }
-        let why = if why.is_empty() { format!("{} others are there", listed.len()) } else { why.join("; ") };
+        let others = listed.len();
+        if why.is_empty() && others > 0 && others + 1 >= self.rules.min_members && !self.rules.is_client {
+            return format!(
+                "{others} others are there, but none has taken this peer in: one may hold an earlier ring that waits for its members, so read their logs"
+            );
+        }
+        let why = if why.is_empty() { format!("{others} others are there") } else { why.join("; ") };
         if self.rules.is_client {
             return format!("no ring named {:?} was found; {why}", self.url.ring.name);
         }
