@@ -28,6 +28,12 @@ def nothing():
 
 
 @task
+def count_down(number):
+    if number > 0:
+        count_down.enqueue(number - 1)
+
+
+@task
 async def count_groups(name):
     return await Group.objects.filter(name=name).acount()
 

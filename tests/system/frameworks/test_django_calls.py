@@ -28,7 +28,7 @@ pool = app.open_sync().pool
 TESTS = """
 from django.test import TestCase
 from ponos.django import get_app
-from .tasks import nothing
+from .tasks import count_down, nothing
 
 class Isolated(TestCase):
     def test_a_leaves_a_task(self):
@@ -44,6 +44,12 @@ class Isolated(TestCase):
         run_tasks()
         result.refresh()
         self.assertEqual(result.return_value, "welcome, bob")
+
+    def test_d_runs_the_tasks_that_a_task_adds(self):
+        with self.captureOnCommitCallbacks(execute=True):
+            count_down.enqueue(2)
+        run_tasks()
+        self.assertEqual([info.state for info in get_app().open_sync().pool.find().tasks], ["done"] * 3)
 """
 
 
@@ -230,8 +236,56 @@ def test_a_cancel_reaches_a_task_that_waits_for_the_commit(story):
     """) == ["FAILED 0"]
 
 
+def test_a_rollback_undoes_the_cancel_of_a_task_that_waits_for_the_commit(story):
+    assert story("""
+        with transaction.atomic():
+            result = tasks.nothing.enqueue()
+            with transaction.atomic():
+                tasks.nothing.get_backend().cancel(result.id)
+                transaction.set_rollback(True)
+        print(pool.task(result.id).info().state)
+    """) == ["queued"]
+
+
+def test_a_task_is_stored_although_an_earlier_callback_of_its_commit_raises(story):
+    assert story("""
+        try:
+            with transaction.atomic():
+                tasks.nothing.enqueue()
+                transaction.on_commit(lambda: 1 / 0)
+                transaction.on_commit(lambda: print("Django drops this"))
+                tasks.nothing.enqueue()
+        except ZeroDivisionError:
+            print(len(pool.find().tasks))
+    """) == ["2"]
+
+
+def test_the_rollback_to_a_manual_savepoint_drops_only_the_tasks_since_then(story):
+    assert story("""
+        with transaction.atomic():
+            for name in ("first", "second"):
+                savepoint = transaction.savepoint()
+                tasks.echo.enqueue("dropped")
+                transaction.savepoint_rollback(savepoint)
+                tasks.echo.enqueue(name)
+        print(*sorted(pool.task(info.id).payload()["args"][0] for info in pool.find().tasks))
+    """) == ["first second"]
+
+
 def test_each_test_begins_with_an_empty_store_and_can_run_its_tasks(story):
     run(sys.executable, "manage.py", "test", "shop.tests.Isolated", "shop.tests.WelcomeTest")
+
+
+@pytest.mark.tier("long")
+def test_child_processes_run_the_tasks_of_a_module_that_has_models_and_the_app(redis, tmp_path, monkeypatch):
+    monkeypatch.delenv("DJANGO_SETTINGS_MODULE", raising=False)
+    create(tmp_path, redis.patient_url)
+    extend(tmp_path)
+    append(tmp_path / "mysite/settings.py", 'TASKS["default"]["OPTIONS"]["pool"] = "children"')
+    with ponos.sync.open(redis.patient_url) as client, worker(tmp_path, "--processes=1") as process:
+        task = client.pool("children", codec=ponos.json).enqueue("shop.tasks.nothing", None)
+        until(lambda: task.info().state == "done" or process.poll() is not None)
+        assert process.poll() is None
 
 
 def test_a_worker_reloads_changed_code(redis, tmp_path, monkeypatch):

@@ -16,6 +16,7 @@ from django.db import connections
 from django.utils import timezone
 
 from .. import App, ConflictError, InvalidError, NotFoundError, TaskOptions, sync, write_hook
+from .commit_hooks import after_commit, after_commits
 from .database import atomic_connections, is_in_transaction, url_of
 from .declared import note_task
 from .defaults import RoutedKind
@@ -130,7 +131,7 @@ class PonosBackend(BaseTaskBackend):
         if (prepared := pool._prepare(kind, call.to_json(), options)) is not None:
             task_id, send = prepared
             update(result, id=task_id or result.id)
-            _after_commits(partial(self._store, result, Unsent(result.id, send, self.cancel).send))
+            after_commits(partial(self._store, result, Unsent(result.id, send, self.cancel).send))
 
     def _store_in(
         self, database: str, result: TaskResult[..., Any], kind: str, call: Call, options: TaskOptions
@@ -139,7 +140,9 @@ class PonosBackend(BaseTaskBackend):
         statement = self._pool().enqueue_statement(kind, call.to_json(), **options)
         update(result, id=sync.submit(connection, statement))
         if connection.in_atomic_block:
-            connection.on_commit(Inserted(result.id, connection, partial(self._announce, result)).announce)
+            after_commit(
+                connection, Inserted(result.id, connection, partial(self._announce, result)).announce
+            )
         else:  # Django does not tell of a manual commit
             self._announce(result)
 
@@ -195,17 +198,3 @@ def get_app(backend: str = "default") -> App[Any]:
     if not isinstance(found, PonosBackend):
         raise ImproperlyConfigured(f"TASKS[{backend!r}]['BACKEND'] is not 'ponos.django.PonosBackend'")
     return found.app
-
-
-def _after_commits(action: Callable[[], None]) -> None:
-    """Calls it when all open transactions of this thread have committed: the task may need the rows of any database."""
-    waiting = atomic_connections()
-    aliases = {each.alias for each in waiting}
-
-    def committed(alias: str) -> None:
-        aliases.discard(alias)
-        if not aliases:
-            action()
-
-    for connection in waiting:
-        connection.on_commit(partial(committed, connection.alias))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any, cast
 
@@ -13,6 +13,7 @@ from django.core.exceptions import ImproperlyConfigured
 
 from .. import App
 from .backend import get_app
+from .commit_hooks import as_if_committed
 from .isolation import CURE
 from .project_app import ProjectApp
 from .running import run_call
@@ -57,7 +58,13 @@ async def _work_until_idle(app: App[Any]) -> None:
 @contextmanager
 def _in_calling_thread() -> Iterator[None]:
     loop = asyncio.get_running_loop()
-    token = run_call.set(lambda call: asyncio.run_coroutine_threadsafe(sync_to_async(call)(), loop).result())
+
+    def run(call: Callable[[], Any]) -> Any:
+        # In a real worker, no transaction around a task holds back the tasks that it adds.
+        committing = sync_to_async(as_if_committed()(call))
+        return asyncio.run_coroutine_threadsafe(committing(), loop).result()
+
+    token = run_call.set(run)
     try:
         yield
     finally:

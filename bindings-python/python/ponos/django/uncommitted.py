@@ -4,19 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import timedelta
+from functools import partial
 from typing import Any
-from weakref import WeakValueDictionary
+from weakref import WeakSet, WeakValueDictionary
 
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.transaction import TransactionManagementError
 
 from .. import sync
+from .commit_hooks import after_commits
 
 #: A cancelled task is stored with this delay, so that no worker takes it before its cancel arrives.
 _NEVER = timedelta(days=36_500)
 
 #: Only a callback of `on_commit` owns an entry, so a rollback drops it.
 _by_id: WeakValueDictionary[str, Unsent | Inserted] = WeakValueDictionary()
+
+
+class _Cancel:
+    """One call of `cancel`."""
 
 
 class Unsent:
@@ -26,21 +32,26 @@ class Unsent:
         self, task_id: str, send: Callable[..., sync.Task[Any]], cancel: Callable[[str], None]
     ) -> None:
         self._id, self._send, self._cancel = task_id, send, cancel
-        self._is_cancelled = False
+        #: Until its commit, only a hook owns a cancel, so a rollback drops it.
+        self._cancels: WeakSet[_Cancel] = WeakSet()
+        self._committed_cancels: list[_Cancel] = []
         _by_id[task_id] = self
 
     def take_cancel(self) -> bool:
         """Whether `send` will see to the cancel. Another thread may be in it already."""
-        self._is_cancelled = True
+        cancel = _Cancel()
+        self._cancels.add(cancel)
+        after_commits(partial(self._committed_cancels.append, cancel))
         return self._id in _by_id
 
     def send(self) -> sync.Task[Any]:
         """A cancelled task is stored too, because its result has to be `FAILED`."""
         try:
-            task = self._send(delay=_NEVER, not_before=None) if self._is_cancelled else self._send()
+            is_held_back = bool(self._cancels)
+            task = self._send(delay=_NEVER, not_before=None) if is_held_back else self._send()
         finally:
             _by_id.pop(self._id, None)
-        if self._is_cancelled:
+        if is_held_back or self._cancels:
             self._cancel(task.id)
         return task
 

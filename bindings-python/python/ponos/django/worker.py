@@ -20,6 +20,9 @@ from .project_app import ProjectApp
 #: The environment variable that takes the `Plan` to child processes.
 PLAN = "PONOS_DJANGO_WORKER"
 
+#: The command and its child processes find the app as a global variable of a module.
+app: App[Any] | None = None
+
 
 @dataclass(frozen=True)
 class Plan:
@@ -64,18 +67,18 @@ def _backend(alias: str) -> PonosBackend:
     return backend
 
 
-def _load(plan: Plan) -> App[Any]:
+def _load(plan: Plan) -> None:
+    global app
     backend = _backend(plan.backend)
     for module in plan.modules:
         import_module(module)
     cast(ProjectApp, backend.app)._add_tasks(plan.queues)
-    globals()["app"] = backend.app
-    return backend.app
+    app = backend.app
+    app._first_modules = [f"{__package__}.child"]
 
 
-def __getattr__(name: str) -> App[Any]:
-    """Sets Django up in a child process, when that asks for `app`."""
-    if name != "app" or PLAN not in os.environ:
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    django.setup()
-    return _load(msgspec.json.decode(os.environ[PLAN], type=Plan))
+def load_as_parent() -> None:
+    """Sets Django up in a child process, and makes the app of its worker."""
+    if PLAN in os.environ:
+        django.setup()
+        _load(msgspec.json.decode(os.environ[PLAN], type=Plan))
