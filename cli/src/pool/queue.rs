@@ -77,8 +77,11 @@ impl Queue {
     #[boxed]
     pub(crate) async fn named(pool: &Pool, name: &str) -> Result<Self> {
         let all = lookup::kinds(pool).await?;
-        let queues = Queues::of(pool.name(), all.iter().map(String::as_str))
-            .ok_or_else(|| Error::not_found("this pool has no queues of Django or Celery: name a kind"))?;
+        // Whoever names a queue knows that the pool has some, even if its kinds do not show that.
+        let queues = match Queues::of(pool.name(), all.iter().map(String::as_str)) {
+            None | Some(Queues::Either) if name == "celery" => Queues::Celery,
+            known => known.unwrap_or(Queues::Either),
+        };
         let kinds: BTreeSet<_> = all.iter().filter(|kind| queues.queue_of(kind) == name).cloned().collect();
         if kinds.is_empty() {
             return Err(spelling::unknown("queue", name, all.iter().map(|kind| queues.queue_of(kind))));

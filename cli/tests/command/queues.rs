@@ -100,6 +100,20 @@ async fn a_paused_queue_stops_kinds_that_have_had_no_task_and_the_doctors_comman
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_queues_of_celery_can_be_paused_in_a_pool_of_any_name() {
+    let (site, pool) = with_tasks("shop", &[]).await;
+    let mail = pool.enqueue("mails:send_mail", "").await.unwrap();
+    let tick = pool.enqueue("tasks.tick", "").await.unwrap();
+    site.ok("pause shop --queue mails");
+    site.ok("pause shop --queue celery");
+    let _worker = worker(&pool, &["mails:send_mail", "tasks.tick"]).await;
+    assert_eq!(tick.why().await.unwrap().cause.as_str(), "paused");
+    site.ok("resume shop --queue celery");
+    reaches(&tick, TaskState::Done).await;
+    assert_eq!(mail.why().await.unwrap().cause.as_str(), "paused");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn each_group_of_errors_finds_only_its_own_tasks() {
     let (site, pool) = with_tasks("jobs", &[]).await;
     let _worker = worker(&pool, &["sync"]).await;

@@ -108,6 +108,11 @@ def test_a_worker_refuses_a_queue_that_may_not_be_created(app, monkeypatch):
         app.__ponos_worker__("refusals:app", ["mails"])
 
 
+def test_an_unknown_setting_of_ponos_is_refused(app):
+    with pytest.raises(ImproperlyConfigured, match="no setting ponos_grace"):
+        app.conf.ponos_grace = 60
+
+
 REGISTERS = """
 from decimal import Decimal
 from fractions import Fraction

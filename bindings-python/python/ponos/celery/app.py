@@ -152,7 +152,8 @@ class Celery:
         """The `ponos.App` that adds and runs its tasks. Use it for workflows, limits, hooks and middleware."""
         url = self.conf.broker_url or os.environ.get("PONOS_URL") or ""
         if self._ponos is None:
-            self._ponos = App(url, self.conf.ponos_pool, codec=json, name=f"celery:{self.main}")
+            pool, lease = self.conf.ponos_pool, self.conf.ponos_lease
+            self._ponos = App(url, pool, codec=json, name=f"celery:{self.main}", lease=lease)
         # Until the settings change, a URL that the command has assigned stays.
         if url != self._url_of_settings:
             self._ponos.url = self._url_of_settings = url

@@ -7,6 +7,7 @@ import pkgutil
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from .exceptions import ImproperlyConfigured
 from .refusals import check_value, refuse
 
 #: The settings that have an effect, with their defaults.
@@ -16,6 +17,8 @@ _DEFAULTS: dict[str, Any] = {
     "enable_utc": True,
     "imports": (),
     "include": (),
+    # Celery lets a task run on through an outage of its broker, and many tasks cannot bear a second run.
+    "ponos_lease": 60,
     "ponos_pool": "celery",
     "result_backend": None,
     "result_expires": None,
@@ -90,6 +93,8 @@ def _name_of(key: str, namespace: str) -> str | None:
 
 
 def _check(key: str, name: str, value: Any) -> None:
+    if name.startswith("ponos_") and name not in _DEFAULTS:
+        raise ImproperlyConfigured(f"there is no setting {key}: Ponos has ponos_pool and ponos_lease")
     if name == "result_backend" and value == "django-db":
         refuse(f"the setting {key}={value!r}, so the tables of django-celery-results would stay empty", value)
     if name == "broker_transport_options" and "global_keyprefix" in (value or ()):

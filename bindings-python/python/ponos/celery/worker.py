@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import pkgutil
+from datetime import timedelta
 from functools import partial
 from typing import Any, Protocol
 
@@ -20,6 +21,9 @@ from .task import Task
 
 #: The environment variable that takes the name of the app and its queues to child processes.
 PLAN = "PONOS_CELERY_WORKER"
+
+#: After SIGTERM, a worker of Celery waits for its tasks without a limit.
+_WARM_SHUTDOWN = timedelta(days=30)
 
 #: Child processes find the app as a global variable of a module.
 app: App[Any] | None = None
@@ -53,6 +57,7 @@ def prepare(celery: Celery, place: str, queues: list[str]) -> App[Any]:
         )
     _add_handlers(celery, queues or declared_queues(conf))
     app.options.setdefault("keep_done_for", conf.result_expires or None)
+    app.options.setdefault("grace", _WARM_SHUTDOWN)
     app.processes = conf.worker_concurrency or os.cpu_count() or 1
     app.max_tasks = conf.worker_max_tasks_per_child
     app.max_memory = conf.worker_max_memory_per_child and conf.worker_max_memory_per_child * 1024
