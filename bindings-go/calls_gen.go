@@ -2822,10 +2822,10 @@ func (s *Stream[T]) Reader(ctx context.Context, options ...ReaderOption) (*Reade
 //   - [AckWait]: how long a consumer may take to acknowledge an event; then it is delivered again. Default: 30 s.
 //   - [Backoff]: the pauses before the second, third … delivery of an event; the last one is used for all that follow.
 //     Default: no pause.
-//   - [MaxDeliver]: how often an event is delivered at most; then it is given up. Default: no limit.
-//   - [DeadLetter]: the name of the stream that gets events that are given up, with the reason in the header
-//     "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one
-//     was opened without a scope, that is the scope with its own name. Default: they are dropped.
+//   - [MaxDeliver]: how often an event is delivered at most; then it is a dead letter. Default: no limit.
+//   - [DeadLetter]: the name of the stream that gets the dead letters, with the reason in the header "ponos-reason", and
+//     the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was opened without
+//     a scope, that is the scope with its own name. Default: they are dropped.
 //   - [MaxInFlight]: how many events may be delivered and not acknowledged at the same time. Default: 1,000.
 //   - [Prefetch]: how many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256.
 //   - [ConsumerLease]: how long this consumer keeps its events without a heartbeat, from 1 s to 5 min. Default: 5 s.
@@ -3305,7 +3305,7 @@ func (j *Job[T]) LeaveOpen(within time.Duration) string {
 // its handler is stopped, it holds no worker, and afterwards the handler is called again from its top.
 // Cost: one round trip; none if it is stored.
 func (j *Job[T]) Sleep(ctx context.Context, name string, time time.Duration) error {
-	return waitUntil(ctx, j.handle, "job.sleep", name, time)
+	return waitUntil(ctx, j.handle, "job.sleep", name, originOf(ctx), time)
 }
 
 // Wait waits for the Signal of this name and returns its value; nothing if the timeout is over first. The signal may
@@ -3313,7 +3313,7 @@ func (j *Job[T]) Sleep(ctx context.Context, name string, time time.Duration) err
 // Consistency: all runs get the same outcome.
 // Cost: one round trip, and one more for a time-out.
 func (j *Job[T]) Wait(ctx context.Context, name string, options SignalOptions) (T, bool, error) {
-	reply, err := waitFor(ctx, j.handle, "job.wait", readReply, name, options.record())
+	reply, err := waitFor(ctx, j.handle, "job.wait", readReply, name, originOf(ctx), options.record())
 	if err != nil || reply == nil {
 		return *new(T), false, err
 	}
@@ -3327,7 +3327,7 @@ func (j *Job[T]) Wait(ctx context.Context, name string, options SignalOptions) (
 // Consistency: all runs get the same name.
 // Cost: three round trips; none if it is stored.
 func (j *Job[T]) First(ctx context.Context, name string, among []string, options SignalOptions) (string, error) {
-	return waitFor(ctx, j.handle, "job.first", (*answer).text, name, listed(among), options.record())
+	return waitFor(ctx, j.handle, "job.first", (*answer).text, name, originOf(ctx), listed(among), options.record())
 }
 
 // Start adds a child task, once for all runs, and returns its id. It has the tenant, the priority and the headers of
@@ -3387,7 +3387,7 @@ func (j *Job[T]) Start(ctx context.Context, name string, kind string, payload T,
 		if err != nil {
 			return "", err
 		}
-		return do(ctx, j.handle, "job.start", (*answer).text, name, kind, encoded, named(options))
+		return do(ctx, j.handle, "job.start", (*answer).text, name, originOf(ctx), kind, encoded, named(options))
 	}
 	return addThrough(ctx, j.middleware(), EnqueueRequest[T]{kind, []T{payload}, options}, add)
 }
@@ -3398,7 +3398,7 @@ func (j *Job[T]) Start(ctx context.Context, name string, kind string, payload T,
 // Errors: [ErrConflict] if a condition of the step does not hold: each run gets that.
 // Cost: one round trip; none if it is stored.
 func (j *Job[T]) OnceWith(ctx context.Context, name string, step *Step) error {
-	return step.tell(ctx, j.handle, "job.once_with", name)
+	return step.tell(ctx, j.handle, "job.once_with", name, originOf(ctx))
 }
 
 // TokenOf returns a text that is the same for this name in all runs of this task, and for no other. Give it to another
@@ -3487,7 +3487,7 @@ func (j *Job[T]) HoldTenant(ctx context.Context, time time.Duration) error {
 // Consistency: all runs get the same messages and time-outs.
 // Cost: a checkpoint, and another for a timeout.
 func (j *Job[T]) NextMessage(ctx context.Context, name string, options SignalOptions) (T, bool, error) {
-	reply, err := waitFor(ctx, j.handle, "job.next_message", readReply, name, options.record())
+	reply, err := waitFor(ctx, j.handle, "job.next_message", readReply, name, originOf(ctx), options.record())
 	if err != nil || reply == nil {
 		return *new(T), false, err
 	}
@@ -3496,12 +3496,22 @@ func (j *Job[T]) NextMessage(ctx context.Context, name string, options SignalOpt
 }
 
 // IsNew returns whether this task takes the new way at a change of the code. That is false if an earlier run has
-// already gone past this place without asking. The answer is stored, so it is the same in all later runs.
+// already gone past this place without asking. The answer is stored, so it is the same in all later runs. If it is
+// true, a workflow diverges on code that lacks this call, such as the old code in a rolling deploy: see AssumeNew.
 //
 // Errors: [ErrInvalid] if another call has this name; as Sleep.
 // Cost: one round trip; none if it is stored.
 func (j *Job[T]) IsNew(ctx context.Context, name string) (bool, error) {
 	return do(ctx, j.handle, "job.is_new", (*answer).flag, name)
+}
+
+// AssumeNew takes the place of IsNew once the old way is removed from the code. Keep it while tasks that have called
+// IsNew are unfinished.
+//
+// Errors: as IsNew.
+// Cost: one round trip; none if it is stored.
+func (j *Job[T]) AssumeNew(ctx context.Context, name string) error {
+	return tell(ctx, j.handle, "job.assume_new", name)
 }
 
 // Now returns the time at which the first run got here, by the engine's clock.

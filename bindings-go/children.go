@@ -51,7 +51,7 @@ func (j *Job[T]) JoinWithin(ctx context.Context, name string, wait SignalOptions
 }
 
 func (j *Job[T]) join(ctx context.Context, op, name string, wait SignalOptions) (T, error) {
-	reply, err := waitFor(ctx, j.handle, op, readReply, name, wait.record())
+	reply, err := waitFor(ctx, j.handle, op, readReply, name, originOf(ctx), wait.record())
 	if err != nil || reply == nil {
 		return *new(T), err
 	}

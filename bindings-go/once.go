@@ -127,7 +127,7 @@ func (o onceCall[R]) begin(ctx context.Context) (tryName string, _ error) {
 		defer o.job.handle.countTimedWaits(-1)
 	}
 	limit := SignalOptions{Timeout: o.Timeout}
-	start, err := do(ctx, o.job.handle, "job.once", all((*answer).text), o.name, pointee(o.Retries), limit.record())
+	start, err := do(ctx, o.job.handle, "job.once", all((*answer).text), o.name, originOf(ctx), pointee(o.Retries), limit.record())
 	if err != nil {
 		o.addCause(err)
 		return "", err

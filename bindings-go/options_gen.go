@@ -259,7 +259,7 @@ type GroupOptions struct {
 	Backoff []time.Duration
 	// MaxDeliver: how often an event is delivered at most; 0 means no limit.
 	MaxDeliver *int
-	// DeadLetter: the stream that gets events that are given up; empty for none.
+	// DeadLetter: the stream that gets the dead letters; empty for none.
 	DeadLetter *string
 }
 
@@ -1318,12 +1318,12 @@ func AckWait(d time.Duration) SinkOption { return option{"ack_wait", d} }
 // Default: no pause.
 func Backoff(pauses ...time.Duration) SinkOption { return option{"backoff", listed(pauses)} }
 
-// MaxDeliver: how often an event is delivered at most; then it is given up. Default: no limit.
+// MaxDeliver: how often an event is delivered at most; then it is a dead letter. Default: no limit.
 func MaxDeliver(n int) SinkOption { return option{"max_deliver", n} }
 
-// DeadLetter: the name of the stream that gets events that are given up, with the reason in the header "ponos-reason",
-// and the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was opened
-// without a scope, that is the scope with its own name. Default: they are dropped.
+// DeadLetter: the name of the stream that gets the dead letters, with the reason in the header "ponos-reason", and the
+// last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was opened without a
+// scope, that is the scope with its own name. Default: they are dropped.
 func DeadLetter(name string) SinkOption { return option{"dead_letter", name} }
 
 // MaxInFlight: how many events may be delivered and not acknowledged at the same time. Default: 1,000.

@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "60d6bf5e4656ec35"
+var schema = "f6ba9301524bad76"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string
@@ -207,10 +207,10 @@ type Order string
 const (
 	// OrderNone: no order: any free consumer gets the next event.
 	OrderNone Order = "none"
-	// OrderKey: the events of one key are in order: the next one comes only when the one before it is acknowledged or given
-	// up.
+	// OrderKey: the events of one key are in order: the next one comes only when the one before it is acknowledged or a
+	// dead letter.
 	OrderKey Order = "key"
-	// OrderTotal: all events are in order: the next one comes only when the one before it is acknowledged or given up.
+	// OrderTotal: all events are in order: the next one comes only when the one before it is acknowledged or a dead letter.
 	OrderTotal Order = "total"
 )
 

@@ -196,3 +196,24 @@ func TestAGoroutineEndsItsCompensationAfterItsHandlerHasReturned(t *testing.T) {
 	equal(t, ok(task.Info(ctx)).State, TaskCancelled)
 	equal(t, refunds.Load(), 1)
 }
+
+func TestAWorkflowRefusesACheckpointInsideAStep(t *testing.T) {
+	quiet(t)
+	ctx := background(t, time.Minute)
+	pool := ok(PoolOf(ctx, open(t), "p", JSON[int]()))
+	order := func(ctx context.Context, job *Job[int]) (int, error) {
+		return Once(ctx, job, "outer", func(ctx context.Context) (int, error) {
+			_, ofStep := Once(ctx, job, "step", func(context.Context) (int, error) { return 0, nil })
+			_, ofChild := job.Call(ctx, "child", "mail", 0)
+			refusals := 0
+			for _, err := range []error{ofStep, ofChild, job.Sleep(ctx, "sleep", time.Millisecond)} {
+				if errors.Is(err, ErrInvalid) {
+					refusals++
+				}
+			}
+			return refusals, nil
+		})
+	}
+	ok(pool.Work(ctx, map[string]TaskHandler[int]{"order": order}, Defaults("order", Workflow())))
+	equal(t, ok(ok(pool.Enqueue(ctx, "order", 0)).Result(ctx)), 3)
+}

@@ -864,6 +864,9 @@ pub(crate) fn find(name: &str) -> Option<&'static Operation> {
             &Operation { name: "job.next_message", writes: true, local: false, begin: job_next_message }
         }
         "job.is_new" => &Operation { name: "job.is_new", writes: true, local: false, begin: job_is_new },
+        "job.assume_new" => {
+            &Operation { name: "job.assume_new", writes: true, local: false, begin: job_assume_new }
+        }
         "job.now" => &Operation { name: "job.now", writes: true, local: false, begin: job_now },
         "job.uuid" => &Operation { name: "job.uuid", writes: true, local: false, begin: job_uuid },
         "job.dead_letter" => {
@@ -3009,70 +3012,79 @@ fn job_leave_open(on: &Object, args: &mut Args) -> Result<Begun> {
 fn job_sleep(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
+    let origin = args.take("the origin")?;
     let time = args.take("time")?;
-    Ok(waits(on.sleep(name, time)))
+    Ok(waits(on.sleep(name, origin, time)))
 }
 
 fn job_wait(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
+    let origin = args.take("the origin")?;
     let options = args.options()?;
-    Ok(waits(on.wait(name, options)))
+    Ok(waits(on.wait(name, origin, options)))
 }
 
 fn job_first(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
+    let origin = args.take("the origin")?;
     let among = args.take("among")?;
     let options = args.options()?;
-    Ok(waits(on.first(name, among, options)))
+    Ok(waits(on.first(name, origin, among, options)))
 }
 
 fn job_call(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
+    let origin = args.take("the origin")?;
     let kind = args.take("the kind")?;
     let payload = args.take("the payload")?;
     let options = args.options()?;
-    Ok(waits(on.call(name, kind, payload, options)))
+    Ok(waits(on.call(name, origin, kind, payload, options)))
 }
 
 fn job_start(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
+    let origin = args.take("the origin")?;
     let kind = args.take("the kind")?;
     let payload = args.take("the payload")?;
     let options = args.options()?;
-    Ok(waits(on.start(name, kind, payload, options)))
+    Ok(waits(on.start(name, origin, kind, payload, options)))
 }
 
 fn job_join(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
+    let origin = args.take("the origin")?;
     let options = args.options()?;
-    Ok(waits(on.join(name, options)))
+    Ok(waits(on.join(name, origin, options)))
 }
 
 fn job_join_called(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
+    let origin = args.take("the origin")?;
     let options = args.options()?;
-    Ok(waits(on.join_called(name, options)))
+    Ok(waits(on.join_called(name, origin, options)))
 }
 
 fn job_once_with(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
+    let origin = args.take("the origin")?;
     let step = args.take("the step")?;
-    Ok(waits(on.once_with(name, step)))
+    Ok(waits(on.once_with(name, origin, step)))
 }
 
 fn job_once(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
+    let origin = args.take("the origin")?;
     let retries = args.take("the retries")?;
     let options = args.options()?;
-    Ok(waits(on.once(name, retries, options)))
+    Ok(waits(on.once(name, origin, retries, options)))
 }
 
 fn job_end_once(on: &Object, args: &mut Args) -> Result<Begun> {
@@ -3189,14 +3201,21 @@ fn job_end_gathered(on: &Object, args: &mut Args) -> Result<Begun> {
 fn job_next_message(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
+    let origin = args.take("the origin")?;
     let options = args.options()?;
-    Ok(waits(on.next_message(name, options)))
+    Ok(waits(on.next_message(name, origin, options)))
 }
 
 fn job_is_new(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
     Ok(waits(on.is_new(name)))
+}
+
+fn job_assume_new(on: &Object, args: &mut Args) -> Result<Begun> {
+    let on: api::Job = target(on)?;
+    let name = args.take("the name")?;
+    Ok(waits(on.assume_new(name)))
 }
 
 fn job_now(on: &Object, args: &mut Args) -> Result<Begun> {

@@ -41,6 +41,12 @@ impl HostedJob {
         self.task().map(|task| &task.job)
     }
 
+    /// The job, for a call that makes a checkpoint of this name.
+    pub(crate) fn job_outside_steps(&self, origin: ponos::border::Origin, name: &str) -> Result<&Job> {
+        let job = self.job()?;
+        job.check_outside_steps(origin, name).map(|()| job)
+    }
+
     /// Reads or changes the state of a command's key.
     pub(crate) fn with_state<T>(&self, act: impl FnOnce(&mut KeyState) -> T) -> Result<T> {
         let Self::Command(Invocation { state: Some(state), .. }) = self else {

@@ -1,7 +1,7 @@
 //! @generated from `api/` by `make generate`: the names of options, and that of the description.
 
 /// Names the description that this is made of.
-pub(crate) const SCHEMA: &str = "60d6bf5e4656ec35";
+pub(crate) const SCHEMA: &str = "f6ba9301524bad76";
 
 /// The options whose names in Go are more than a change of case.
 pub(crate) const GO_NAMES: &[(&str, &str)] = &[

@@ -1,8 +1,13 @@
 package tests
 
+import kotlinx.coroutines.CoroutineStart
+import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.awaitCancellation
+import kotlinx.coroutines.cancelAndJoin
 import kotlinx.coroutines.coroutineScope
 import kotlinx.coroutines.delay
 import kotlinx.coroutines.launch
+import kotlinx.coroutines.withContext
 import kotlinx.serialization.Serializable
 import kotlinx.serialization.json.JsonElement
 import org.junit.jupiter.api.Tag
@@ -65,6 +70,38 @@ class WorkflowTest {
             task.signal("cents", "five")
             while (task.info().state != TaskState.DIVERGED) delay(10.milliseconds)
             assertEquals(setOf(402), statuses.toSet())
+        }
+
+    @Test
+    fun `a workflow refuses a checkpoint inside a step`() = story(replaying) { client ->
+        val pool = client.pool("p", Codec.json<JsonElement>())
+        pool.work(defaults = mapOf(kind.name to KindOptions(workflow = true, retries = 0))) {
+            on(kind) { job -> job.once<Int>("outer") { job.once<Int>("inner") { 1 } } }
+        }
+        val failure = assertFailsWith<PonosException.Conflict> { pool.enqueue(kind, "").result() }
+        assertContains(failure.message, "is inside the step")
+    }
+
+    @Test
+    fun `a step that is cancelled while its answer is on the way frees its name`() =
+        story("memory://${UUID.randomUUID()}") { client ->
+            val pool = client.pool("p", Codec.json<JsonElement>())
+            pool.work(defaults = mapOf(kind.name to KindOptions(workflow = true, retries = 0))) {
+                on(kind) { job ->
+                    withContext(Dispatchers.Default.limitedParallelism(1)) {
+                        (1..5).sumOf { number ->
+                            val first = launch(start = CoroutineStart.UNDISPATCHED) {
+                                job.once<Int>("step $number") { awaitCancellation() }
+                            }
+                            // The answer arrives, and its coroutine has no thread to take it.
+                            Thread.sleep(20)
+                            first.cancelAndJoin()
+                            job.once<Int>("step $number") { 1 }
+                        }
+                    }
+                }
+            }
+            assertEquals(5, pool.enqueue(kind, "").result())
         }
 
     @Test

@@ -1,6 +1,7 @@
 // Many tasks in one call, output of steps, and what a handler sees of a refused spend or a hold.
 
 import assert from "node:assert/strict";
+import { AsyncResource } from "node:async_hooks";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { json, many, open, setLogger, typedJson } from "@ponos/ponos";
@@ -131,10 +132,24 @@ for (const cause of ["budget", "hold"]) {
     }
   });
 
+  test(`a ${cause} lets the handler give back its lock`, LIMIT, async (context) => {
+    const { pool, work, add } = await opened(context);
+    const { meet, end } = await obstacle(pool, cause);
+    let lock = Promise.resolve();
+    await work((job) => {
+      const turn = lock.then(() => meet(job));
+      lock = turn.catch(() => {});
+      return turn.then(() => "done");
+    });
+    const [task] = await add([0]);
+    await end([task]);
+    assert.deepEqual(await endOf(task), ["done", 0]);
+  });
+
   test(`a ${cause} is no failure, also in a step or under a broad catch`, LIMIT, async (context) => {
     for (const place of [
       (_, meet) => meet(),
-      (_, meet) => meet().catch(assert.fail),
+      (_, meet) => meet().catch((error) => assert.equal(error.kind, "suspended")),
       (job, meet) => job.once("ask", meet),
       (job, meet) => job.once("ask", meet, { retries: 2 }),
       (job, meet) => job.once("ask", () => meet().catch(assert.fail)),
@@ -197,3 +212,26 @@ test("a reader may leave early, and hears that the task is dead", LIMIT, async (
   left.open();
   await assert.rejects(all(task.watchOutput(cursor)), { kind: "conflict", message: /the line is down/ });
 });
+
+test(
+  "tokens that arrive by a connection of an earlier step count for the running one",
+  LIMIT,
+  async (context) => {
+    const { work, add } = await opened(context);
+    let connection;
+    let tries = 0;
+    await work(async (job) => {
+      const say = (text) => {
+        connection ??= new AsyncResource("socket");
+        return connection.runInAsyncScope(() => job.output(text));
+      };
+      await job.once("first", () => say("a"));
+      const shaky = () => say("b").then(() => assert.ok(tries++));
+      await job.once("second", shaky, { retries: 1, retryAfterMs: 1 });
+    });
+    const [task] = await add([0]);
+    await task.result();
+    const texts = (await task.output()).map((item) => item.text);
+    assert.deepEqual(texts, ["a", "b"]);
+  },
+);

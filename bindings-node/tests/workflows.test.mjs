@@ -119,3 +119,26 @@ test(
     assert.deepEqual([...seen], [402]);
   },
 );
+
+test("a workflow refuses a checkpoint inside a step", LIMIT, async (context) => {
+  const pool = await replaying(context, json());
+  const calls = {
+    once: (job) => job.once("inner", () => 1),
+    sleep: (job) => job.sleep("inner", 1),
+    wait: (job) => job.wait("inner"),
+    call: (job) => job.call("inner", "mail", null),
+  };
+  const order = (job) => job.once("outer", () => calls[job.payload](job));
+  await pool.work({ order }, { defaults: { order: { workflow: true, retries: 0 } } });
+  for (const name of Object.keys(calls))
+    await assert.rejects((await pool.enqueue("order", name)).result(), /is inside the step/);
+});
+
+test("the steps of a workflow are judged by the retryIf of their worker", LIMIT, async (context) => {
+  const pool = await replaying(context, json());
+  const statuses = [503, 402, 400];
+  const order = (job) => job.once("charge", () => Promise.reject(new Refused(statuses.shift())));
+  const defaults = { order: { workflow: true, retryAfterMs: 1 } };
+  await pool.work({ order }, { defaults, retryIf: (error) => error.status >= 500, onError() {} });
+  await assert.rejects((await pool.enqueue("order", null)).result(), /status 402/);
+});

@@ -14,6 +14,7 @@ import type { Handle } from "./handle.js";
 import { Held, NATIVE, VALUES } from "./held.js";
 import { StreamEvent, unpackItems } from "./item.js";
 import { asHandled } from "./kind_codecs.js";
+import { stepJudges } from "./once.js";
 import { reportReturn, reportThrow } from "./outcome.js";
 import { type CallOptions, call, onAbort, read } from "./queue.js";
 import { encodedResult, refuseResult } from "./result.js";
@@ -56,6 +57,7 @@ type Handlers = Record<string, (given: never, context: HandlerContext) => unknow
 interface LoopOptions extends CallOptions {
   onError?: ((error: unknown, given: never) => void) | undefined;
   retryIf?: ((error: unknown, job: never) => boolean | Promise<boolean>) | undefined;
+  defaults?: Record<string, { workflow?: boolean | undefined } | undefined> | undefined;
 }
 
 /** @internal Checks that all handlers are functions. */
@@ -142,6 +144,7 @@ export abstract class Handled extends Held<unknown> {
   readonly #handlers: Handlers;
   readonly #onError: (error: unknown, given: never) => void;
   readonly #retryIf: LoopOptions["retryIf"];
+  readonly #defaults: LoopOptions["defaults"];
   /** Makes the argument of a handler of an event or a job. */
   readonly #view: (given: object) => never;
   /** The running handlers, by the number of the call. */
@@ -157,13 +160,14 @@ export abstract class Handled extends Held<unknown> {
     values: Values<unknown>,
     kind: "serving" | "worker",
     handlers: Handlers,
-    { signal, onError, retryIf }: LoopOptions,
+    { signal, onError, retryIf, defaults }: LoopOptions,
     View?: typeof Command,
   ) {
     super(native, values);
     this.#kind = kind;
     this.#handlers = handlers;
     this.#retryIf = retryIf;
+    this.#defaults = defaults;
     this.#view = (given) => (View && given instanceof Job ? new View(given[NATIVE], values) : given) as never;
     this.#onError = onError
       ? (error, given) => onError(error, this.#view(given))
@@ -216,6 +220,9 @@ export abstract class Handled extends Held<unknown> {
     this.#running.set(number, stop);
     if (given instanceof Job) {
       if (this.#retryIf) judges.set(given[NATIVE], (job, error) => this.#askRetryIf(job, error));
+      // Only the steps of a workflow are retried, and never its handler.
+      if (this.#retryIf && this.#defaults?.[given.kind]?.workflow)
+        stepJudges.set(given[NATIVE], (error) => this.#retryIf?.(error, given as never));
       onSuspension(given[NATIVE], (suspension) => {
         stop.abort(suspension);
         if (this.#running.delete(number)) this.#end([number, null, "it is suspended"]);

@@ -8,10 +8,11 @@ import type { Values } from "./codec.js";
 import { PonosError } from "./error.js";
 import { described } from "./failure.js";
 import type { Handle } from "./handle.js";
-import { inTry } from "./origin.js";
+import { currentOrigin, inTry } from "./origin.js";
 import type { Content } from "./packed.js";
 import { call, read } from "./queue.js";
 import { restoreError, storeError } from "./stored_error.js";
+import { isSuspension } from "./suspension.js";
 import { readStored } from "./unreadable.js";
 
 /** A longer timer of Node fires at once. */
@@ -53,6 +54,9 @@ type AroundStep = (name: string, attempt: () => Promise<StepEnd>) => Promise<Ste
 /** @internal What runs around each try of a step, by job. */
 export const aroundSteps = new WeakMap<Handle, AroundStep>();
 
+/** @internal The `retryIf` of the steps that have none, by job. */
+export const stepJudges = new WeakMap<Handle, (error: unknown) => unknown>();
+
 /** @internal Exactly one call tells the core how each call of `run` has ended: until then the task cannot be suspended. */
 export async function runOnce<R>(
   job: Handle,
@@ -75,17 +79,22 @@ export async function runOnce<R>(
     read(job, "job.set_backoff", [name, retries, retryAfterMs, retryAfterMaxMs]);
   const values = checkpointValues(pool, codec);
   const around = aroundSteps.get(job);
+  const judge = retryIf ?? stepJudges.get(job);
   const attempt = async (): Promise<StepEnd> =>
     outcomeOf(values, await (isGiven(timeoutMs) ? within(Number(timeoutMs), run) : run()));
   try {
     while (true) {
-      const tryName = tryOf(job, await call<Start>(job, "job.once", [name, retries, [timeoutMs]]));
+      const tryName = tryOf(
+        job,
+        await call<Start>(job, "job.once", [name, currentOrigin(), retries, [timeoutMs]]),
+      );
       if (tryName === undefined) break;
       let end: StepEnd;
       try {
         end = await inTry(tryName, () => (around ? around(name, attempt) : attempt()));
       } catch (error) {
-        const [outcome, failure] = retryIf ? await judged(error, retryIf) : ["failed", error];
+        const [outcome, failure] =
+          judge && !isSuspension(error) ? await judged(error, judge) : ["failed", error];
         const next = await call(job, "job.end_once", [
           name,
           outcome,

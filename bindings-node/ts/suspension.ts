@@ -23,10 +23,27 @@ export async function unlessSuspended<A>(job: Handle, make: () => A | Promise<A>
     return await make();
   } catch (error) {
     if (!isSuspension(error)) throw error;
-    const waiting = listeners.get(job) ?? [];
-    listeners.delete(job);
-    for (const listener of waiting) listener(error);
+    report(job, error);
     // A new promise each time: nothing refers to it, so the garbage collector frees the handler.
     return new Promise<never>(() => {});
   }
+}
+
+/**
+ * @internal Makes a call that may send any task back to its queue. It rejects then, because such a handler often holds a lock or a
+ * connection, which only its `finally` gives back.
+ */
+export async function unlessSentBack<A>(job: Handle, make: () => A | Promise<A>): Promise<A> {
+  try {
+    return await make();
+  } catch (error) {
+    if (isSuspension(error)) report(job, error);
+    throw error;
+  }
+}
+
+function report(job: Handle, suspension: PonosError): void {
+  const waiting = listeners.get(job) ?? [];
+  listeners.delete(job);
+  for (const listener of waiting) listener(suspension);
 }

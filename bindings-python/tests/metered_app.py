@@ -134,3 +134,13 @@ def meets_blocking(job: ponos.sync.Job[Any], cause: str, place: str, over: str) 
 @app.task(retries=0)
 async def shows(job: ponos.Job[Box], day: date) -> None:
     await job.publish("box", Box(day))
+
+
+@app.workflow(retries=0)
+async def nests_awaited(job: ponos.Job[Any], inner: str) -> None:
+    await job.once("poll", lambda: job.sleep(inner, 0))
+
+
+@app.workflow(retries=0)
+def nests_blocking(job: ponos.sync.Job[Any], inner: str) -> None:
+    job.once("poll", lambda: job.once(inner, lambda: None))

@@ -311,3 +311,13 @@ def test_a_refusal_is_no_failure_also_in_a_step_or_under_a_broad_except(
 
     run(story())
     assert not complaints(caplog)
+
+
+@both_styles
+def test_a_workflow_knows_the_step_of_a_checkpoint_and_refuses_that(run, tasks, style):
+    async def story():
+        async with tasks.app.work():
+            task = await getattr(tasks, f"nests_{style}").enqueue("pause")
+            assert '"pause" is inside the step "poll"' in await failure_of(task.task)
+
+    run(story())

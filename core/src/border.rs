@@ -8,7 +8,7 @@ pub use ponos_model::handler::call::StopReason;
 pub use ponos_pool_model::pool::durable::idleness::Branches;
 
 pub use crate::pool::durable::calls::once::{FunctionEnd, FunctionStart, NextAction};
-pub use crate::pool::durable::calls::origin::{Origin, Try};
+pub use crate::pool::durable::origin::{Origin, Try};
 pub use crate::pool::durable::suspension::suspended;
 pub use crate::pool::hosted::HostedTask;
 pub use ponos_model::error::ErrorCode;

@@ -25,9 +25,9 @@ pub enum Ordering {
     /// No order: any free consumer gets the next event.
     None,
     /// The events of one key are in order: the next one comes only when the one before it is acknowledged or
-    /// given up.
+    /// a dead letter.
     Key,
-    /// All events are in order: the next one comes only when the one before it is acknowledged or given up.
+    /// All events are in order: the next one comes only when the one before it is acknowledged or a dead letter.
     Total,
 }
 
@@ -51,9 +51,9 @@ pub struct SinkOptions {
     /// The pauses before the second, third … delivery of an event; the last one is used for all that follow.
     /// Default: no pause.
     pub backoff: Vec<Duration>,
-    /// How often an event is delivered at most; then it is given up. Default: no limit.
+    /// How often an event is delivered at most; then it is a dead letter. Default: no limit.
     pub max_deliver: Option<u32>,
-    /// The name of the stream that gets events that are given up, with the reason in the header
+    /// The name of the stream that gets the dead letters, with the reason in the header
     /// "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was opened without a scope, that
     /// is the scope with its own name. Default: they are dropped.
     pub dead_letter: Option<String>,

@@ -35,7 +35,7 @@ pub struct GroupOptions {
     /// How often an event is delivered at most; 0 means no limit.
     #[cfg_attr(apigen, zero_matters)]
     pub max_deliver: Option<u32>,
-    /// The stream that gets events that are given up; empty for none.
+    /// The stream that gets the dead letters; empty for none.
     #[cfg_attr(apigen, zero_matters)]
     pub dead_letter: Option<String>,
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ponos::border::{Branches, FunctionEnd, FunctionStart, NextAction, excerpt, quoted};
+use ponos::border::{Branches, FunctionEnd, FunctionStart, NextAction, Origin, excerpt, quoted};
 use ponos::pool::{CheckpointInfo, Done};
 use ponos::{Result, Statement};
 
@@ -52,15 +52,15 @@ pub struct ResumeOptions {
 /// # Writes
 ///
 /// *Errors*: `Suspended` if the task goes on in a later run, and `Fenced` if another worker has it: pass these on; `Invalid` for a name that is
-/// used twice in a run.
+/// used twice in a run, and for a call inside a step of a workflow.
 impl Job {
     /// Waits for this time, counted from the first run that gets here. Unless that is short, the task is suspended: its handler is stopped,
     /// it holds no worker, and afterwards the handler is called again from its top.
     ///
     /// *Cost*: one round trip; none if it is stored.
     #[cfg_attr(apigen, suspends)]
-    pub async fn sleep(self, name: String, time: Duration) -> Result<()> {
-        self.0.job()?.sleep(&name, time).await
+    pub async fn sleep(self, name: String, origin: Origin, time: Duration) -> Result<()> {
+        self.0.job_outside_steps(origin, &name)?.sleep(&name, time).await
     }
 
     /// Waits for the `signal` of this name and returns its value; nothing if the `timeout` is over first. The signal may have come earlier.
@@ -68,8 +68,8 @@ impl Job {
     ///
     /// *Consistency*: all runs get the same outcome. *Cost*: one round trip, and one more for a time-out.
     #[cfg_attr(apigen, from_handler, lookup, suspends)]
-    pub async fn wait(self, name: String, options: SignalOptions) -> Result<Option<Value>> {
-        self.0.job()?.wait(&name, options.timeout).await
+    pub async fn wait(self, name: String, origin: Origin, options: SignalOptions) -> Result<Option<Value>> {
+        self.0.job_outside_steps(origin, &name)?.wait(&name, options.timeout).await
     }
 
     /// Waits until one of several checkpoints has its outcome, and returns the name of that; empty text if the `timeout` is over first. They
@@ -77,9 +77,19 @@ impl Job {
     ///
     /// *Consistency*: all runs get the same name. *Cost*: three round trips; none if it is stored.
     #[cfg_attr(apigen, suspends)]
-    pub async fn first(self, name: String, among: Vec<String>, options: SignalOptions) -> Result<String> {
+    pub async fn first(
+        self,
+        name: String,
+        origin: Origin,
+        among: Vec<String>,
+        options: SignalOptions,
+    ) -> Result<String> {
         let among: Vec<_> = among.iter().map(String::as_str).collect();
-        self.0.job()?.first(&name, &among, options.timeout).await.map(Option::unwrap_or_default)
+        self.0
+            .job_outside_steps(origin, &name)?
+            .first(&name, &among, options.timeout)
+            .await
+            .map(Option::unwrap_or_default)
     }
 
     /// Adds a child task, once for all runs, and returns its result: `start`, and then `join`.
@@ -89,11 +99,12 @@ impl Job {
     pub async fn call(
         self,
         name: String,
+        origin: Origin,
         kind: String,
         payload: Value,
         options: ChildOptions,
     ) -> Result<Option<Value>> {
-        let job = self.0.job()?;
+        let job = self.0.job_outside_steps(origin, &name)?;
         let task = options.task.core()?;
         let result = match options.timeout {
             Some(timeout) => job.call_within(&name, &kind, payload, task, timeout).await?,
@@ -110,11 +121,16 @@ impl Job {
     pub async fn start(
         self,
         name: String,
+        origin: Origin,
         kind: String,
         payload: Value,
         options: TaskOptions,
     ) -> Result<String> {
-        self.0.job()?.start(&name, &kind, payload, options.core()?).await.map(|child| child.id())
+        self.0
+            .job_outside_steps(origin, &name)?
+            .start(&name, &kind, payload, options.core()?)
+            .await
+            .map(|child| child.id())
     }
 
     /// Waits until the child that `start` has added under this name has ended, and returns its result. Meanwhile the task is suspended,
@@ -123,8 +139,8 @@ impl Job {
     /// *Errors*: `Conflict` if the child is a dead letter, or was cancelled or deleted; `Timeout` if the `timeout` is over first: the child goes on, and
     /// can be joined again. Each run gets the same error. *Cost*: one round trip, and two more with a time-out; none if it is stored.
     #[cfg_attr(apigen, from_handler, suspends, by_hand = "go")]
-    pub async fn join(self, name: String, options: SignalOptions) -> Result<Option<Value>> {
-        let job = self.0.job()?;
+    pub async fn join(self, name: String, origin: Origin, options: SignalOptions) -> Result<Option<Value>> {
+        let job = self.0.job_outside_steps(origin, &name)?;
         let result = job.join_child(&name, options.timeout, false).await;
         let result = result.map_err(|error| error.at("job.join", job.kind()))?;
         Ok(Some(result).filter(|result| !result.is_empty()))
@@ -133,8 +149,13 @@ impl Job {
     /// The second half of `call`, for a language that runs middleware around the first.
     #[doc(hidden)]
     #[cfg_attr(apigen, suspends)]
-    pub async fn join_called(self, name: String, options: SignalOptions) -> Result<Option<Value>> {
-        let job = self.0.job()?;
+    pub async fn join_called(
+        self,
+        name: String,
+        origin: Origin,
+        options: SignalOptions,
+    ) -> Result<Option<Value>> {
+        let job = self.0.job_outside_steps(origin, &name)?;
         let result = job.join_child(&name, options.timeout, true).await;
         let result = result.map_err(|error| error.at("job.call", job.kind()))?;
         Ok(Some(result).filter(|result| !result.is_empty()))
@@ -144,8 +165,8 @@ impl Job {
     /// the task runs. The pool and all maps and streams of the step have to be in one scope.
     ///
     /// *Errors*: `Conflict` if a condition of the step does not hold: each run gets that. *Cost*: one round trip; none if it is stored.
-    pub async fn once_with(self, name: String, step: Step) -> Result<()> {
-        self.0.job()?.once_with(&name, step.0).await
+    pub async fn once_with(self, name: String, origin: Origin, step: Step) -> Result<()> {
+        self.0.job_outside_steps(origin, &name)?.once_with(&name, step.0).await
     }
 
     /// Begins a call of `once`, and returns what the caller does: "run" the function, and then `end_once` or `abandon_once`; "return" the
@@ -155,16 +176,18 @@ impl Job {
     pub async fn once(
         self,
         name: String,
+        origin: Origin,
         retries: Option<u64>,
         options: SignalOptions,
     ) -> Result<Vec<String>> {
+        let job = self.0.job_outside_steps(origin, &name)?;
         // The reader of arguments has checked the time-out, and the language keeps the time.
         if options.timeout.is_some() {
-            self.0.job()?.note_exact_call();
+            job.note_exact_call();
         }
         // Programs write the largest number of their language for "without end".
         let retries = retries.map(|retries| u32::try_from(retries).unwrap_or(u32::MAX));
-        Ok(match self.0.job()?.begin_once(&name, retries).await? {
+        Ok(match job.begin_once(&name, retries).await? {
             FunctionStart::Run(current) => vec!["run".to_owned(), current.to_string()],
             FunctionStart::Return => vec!["return".to_owned()],
             FunctionStart::Raise(detail) => {

@@ -2,6 +2,7 @@
 
 use std::time::{Duration, SystemTime};
 
+use ponos::border::Origin;
 use ponos::pool::ResumePlan;
 use ponos::{Error, Result};
 
@@ -17,16 +18,29 @@ impl Job {
     ///
     /// *Errors*: as `sleep`. *Consistency*: all runs get the same messages and time-outs. *Cost*: a checkpoint, and another for a `timeout`.
     #[cfg_attr(apigen, from_handler, lookup, suspends)]
-    pub async fn next_message(self, name: String, options: SignalOptions) -> Result<Option<Value>> {
-        self.0.job()?.next_message(&name, options.timeout).await
+    pub async fn next_message(
+        self,
+        name: String,
+        origin: Origin,
+        options: SignalOptions,
+    ) -> Result<Option<Value>> {
+        self.0.job_outside_steps(origin, &name)?.next_message(&name, options.timeout).await
     }
 
     /// Returns whether this task takes the new way at a change of the code. That is false if an earlier run has already gone past this place
-    /// without asking. The answer is stored, so it is the same in all later runs.
+    /// without asking. The answer is stored, so it is the same in all later runs. If it is true, a workflow diverges on code that lacks this
+    /// call, such as the old code in a rolling deploy: see `assume_new`.
     ///
     /// *Errors*: `Invalid` if another call has this name; as `sleep`. *Cost*: one round trip; none if it is stored.
     pub async fn is_new(self, name: String) -> Result<bool> {
         self.0.job()?.is_new(&name).await
+    }
+
+    /// Takes the place of `is_new` once the old way is removed from the code. Keep it while tasks that have called `is_new` are unfinished.
+    ///
+    /// *Errors*: as `is_new`. *Cost*: one round trip; none if it is stored.
+    pub async fn assume_new(self, name: String) -> Result<()> {
+        self.0.job()?.assume_new(&name).await
     }
 
     /// Returns the time at which the first run got here, by the engine's clock.

@@ -6737,11 +6737,12 @@ public class Stream<T : Any> internal constructor(
      * Default: 30 s.
      * @param backoff The pauses before the second, third … delivery of an event; the last one is used for
      * all that follow. Default: no pause.
-     * @param maxDeliver How often an event is delivered at most; then it is given up. Default: no limit.
-     * @param deadLetter The name of the stream that gets events that are given up, with the reason in the
-     * header "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as
-     * this stream: if this one was opened without a scope, that is the scope with its own name. Default:
-     * they are dropped.
+     * @param maxDeliver How often an event is delivered at most; then it is a dead letter. Default: no
+     * limit.
+     * @param deadLetter The name of the stream that gets the dead letters, with the reason in the header
+     * "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this
+     * stream: if this one was opened without a scope, that is the scope with its own name. Default: they
+     * are dropped.
      * @param maxInFlight How many events may be delivered and not acknowledged at the same time. Default:
      * 1,000.
      * @param prefetch How many events are fetched ahead of the program. That uses up none of their
@@ -6813,11 +6814,12 @@ public class Stream<T : Any> internal constructor(
      * Default: 30 s.
      * @param backoff The pauses before the second, third … delivery of an event; the last one is used for
      * all that follow. Default: no pause.
-     * @param maxDeliver How often an event is delivered at most; then it is given up. Default: no limit.
-     * @param deadLetter The name of the stream that gets events that are given up, with the reason in the
-     * header "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as
-     * this stream: if this one was opened without a scope, that is the scope with its own name. Default:
-     * they are dropped.
+     * @param maxDeliver How often an event is delivered at most; then it is a dead letter. Default: no
+     * limit.
+     * @param deadLetter The name of the stream that gets the dead letters, with the reason in the header
+     * "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this
+     * stream: if this one was opened without a scope, that is the scope with its own name. Default: they
+     * are dropped.
      * @param maxInFlight How many events may be delivered and not acknowledged at the same time. Default:
      * 1,000.
      * @param prefetch How many events are fetched ahead of the program. That uses up none of their
@@ -7076,7 +7078,7 @@ public class Stream<T : Any> internal constructor(
      * @param ackWait How long a consumer may take to acknowledge an event.
      * @param backoff The pauses before the second, third … delivery; a single 0 for no pause.
      * @param maxDeliver How often an event is delivered at most; 0 means no limit.
-     * @param deadLetter The stream that gets events that are given up; empty for none.
+     * @param deadLetter The stream that gets the dead letters; empty for none.
      */
     public suspend fun editGroup(
         group: String,
@@ -7283,7 +7285,7 @@ public class MergedReader<T : Any> internal constructor(
  *
  * Errors: [PonosException.Suspended] if the task goes on in a later run, and [PonosException.Fenced]
  * if another worker has it: pass these on; [PonosException.Invalid] for a name that is used twice in a
- * run.
+ * run, and for a call inside a step of a workflow.
  *
  * Errors: [PonosException.Suspended] if the task goes on in a later run, and [PonosException.Fenced]
  * if another worker has it: pass these on.
@@ -7795,7 +7797,7 @@ public class PonosJob<T : Any> internal constructor(
         name: String,
         time: Duration,
     ) {
-        handle.waitFor("job.sleep", name, time)
+        handle.waitFor("job.sleep", name, currentOrigin(), time)
     }
 
     /**
@@ -7816,7 +7818,7 @@ public class PonosJob<T : Any> internal constructor(
         val options = listOf<Any?>(
             timeout,
         )
-        val answer = handle.waitFor("job.wait", name, options)
+        val answer = handle.waitFor("job.wait", name, currentOrigin(), options)
         return handle.readStored(name) { answer?.asValue(codec) }
     }
 
@@ -7840,7 +7842,7 @@ public class PonosJob<T : Any> internal constructor(
         val options = listOf<Any?>(
             timeout,
         )
-        val answer = handle.waitFor("job.first", name, among, options)
+        val answer = handle.waitFor("job.first", name, currentOrigin(), among, options)
         return answer.asText()
     }
 
@@ -7972,7 +7974,7 @@ public class PonosJob<T : Any> internal constructor(
             reuseId,
             timeout,
         )
-        val answer = handle.waitFor("job.call", name, kind, codec.write(payload), options)
+        val answer = handle.waitFor("job.call", name, currentOrigin(), kind, codec.write(payload), options)
         return handle.readStored(name) { answer?.asValue(codec) }
     }
 
@@ -8233,7 +8235,7 @@ public class PonosJob<T : Any> internal constructor(
             detached,
             reuseId,
         )
-        val answer = handle.call("job.start", name, kind, codec.write(payload), options)
+        val answer = handle.call("job.start", name, currentOrigin(), kind, codec.write(payload), options)
         return answer.asText()
     }
 
@@ -8382,7 +8384,7 @@ public class PonosJob<T : Any> internal constructor(
         val options = listOf<Any?>(
             timeout,
         )
-        val answer = handle.waitFor("job.join", name, options)
+        val answer = handle.waitFor("job.join", name, currentOrigin(), options)
         return handle.readStored(name) { answer?.asValue(codec) }
     }
 
@@ -8399,7 +8401,7 @@ public class PonosJob<T : Any> internal constructor(
         val options = listOf<Any?>(
             timeout,
         )
-        val answer = handle.waitFor("job.join_called", name, options)
+        val answer = handle.waitFor("job.join_called", name, currentOrigin(), options)
         return handle.readStored(name) { answer?.asValue(codec) }
     }
 
@@ -8416,7 +8418,7 @@ public class PonosJob<T : Any> internal constructor(
         name: String,
         step: Step,
     ) {
-        handle.call("job.once_with", name, step.parts)
+        handle.call("job.once_with", name, currentOrigin(), step.parts)
     }
 
     /**
@@ -8436,7 +8438,7 @@ public class PonosJob<T : Any> internal constructor(
         val options = listOf<Any?>(
             timeout,
         )
-        val answer = handle.call("job.once", name, retries, options)
+        val answer = handle.call("job.once", name, currentOrigin(), retries, options)
         return answer.asListOf { it.asText() }
     }
 
@@ -8665,14 +8667,15 @@ public class PonosJob<T : Any> internal constructor(
         val options = listOf<Any?>(
             timeout,
         )
-        val answer = handle.waitFor("job.next_message", name, options)
+        val answer = handle.waitFor("job.next_message", name, currentOrigin(), options)
         return handle.readStored(name) { answer?.asValue(codec) }
     }
 
     /**
      * Returns whether this task takes the new way at a change of the code. That is false if an earlier run
      * has already gone past this place without asking. The answer is stored, so it is the same in all
-     * later runs.
+     * later runs. If it is true, a workflow diverges on code that lacks this call, such as the old code in
+     * a rolling deploy: see `assumeNew`.
      *
      * Errors: [PonosException.Invalid] if another call has this name; as `sleep`.
      *
@@ -8683,6 +8686,20 @@ public class PonosJob<T : Any> internal constructor(
     ): Boolean {
         val answer = handle.call("job.is_new", name)
         return answer.asBoolean()
+    }
+
+    /**
+     * Takes the place of `isNew` once the old way is removed from the code. Keep it while tasks that have
+     * called `isNew` are unfinished.
+     *
+     * Errors: as `isNew`.
+     *
+     * Cost: one round trip; none if it is stored.
+     */
+    public suspend fun assumeNew(
+        name: String,
+    ) {
+        handle.call("job.assume_new", name)
     }
 
     /**

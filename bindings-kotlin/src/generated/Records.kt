@@ -2492,10 +2492,13 @@ public enum class Ordering {
     NONE,
     /**
      * The events of one key are in order: the next one comes only when the one before it is acknowledged
-     * or given up.
+     * or a dead letter.
      */
     KEY,
-    /** All events are in order: the next one comes only when the one before it is acknowledged or given up. */
+    /**
+     * All events are in order: the next one comes only when the one before it is acknowledged or a dead
+     * letter.
+     */
     TOTAL,
 }
 

@@ -1,7 +1,7 @@
 // @generated from bindings-core/src/layout.rs by `make generate`: the numbers of what crosses the border.
 
 /** Names the description that this package is made of. */
-export const SCHEMA = "60d6bf5e4656ec35";
+export const SCHEMA = "f6ba9301524bad76";
 
 // What the byte in front of a value says that it is.
 export const BYTES = 6;

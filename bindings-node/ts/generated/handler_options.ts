@@ -46,7 +46,10 @@ export interface ServeOptions<T> extends SinkOptions {
 export interface WorkOptions<T> extends CallOptions {
   /** Hears why handlers fail. Default: it is written to the console. */
   onError?: ((error: unknown, job: Job<T>) => void) | undefined;
-  /** Whether an error of a handler gets the retries of its task. If not, the task is given up at once. Default: each error does. */
+  /**
+   * Whether an error of a handler gets the retries of its task. If not, the task is a dead letter at once. Default: each error does.
+   * In a workflow, it is also the default for the `retryIf` of each step.
+   */
   retryIf?: ((error: unknown, job: Job<T>) => boolean | Promise<boolean>) | undefined;
   /** How many tasks it runs at the same time. Default: 64. */
   concurrency?: number | undefined;

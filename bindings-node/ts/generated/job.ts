@@ -14,7 +14,7 @@ import { currentOrigin } from "../origin.js";
 import type { Content } from "../packed.js";
 import { type CallOptions, call, read } from "../queue.js";
 import type { Step } from "../step.js";
-import { unlessSuspended } from "../suspension.js";
+import { unlessSentBack, unlessSuspended } from "../suspension.js";
 import { readStored } from "../unreadable.js";
 import { checkTimeout, durableWait } from "../waits.js";
 import type * as Options from "./options.js";
@@ -28,7 +28,7 @@ import type { CancelLevel } from "./words.js";
  * before.
  *
  * *Errors*: `suspended` if the task goes on in a later run, and `fenced` if another worker has it: pass
- * these on; `invalid` for a name that is used twice in a run.
+ * these on; `invalid` for a name that is used twice in a run, and for a call inside a step of a workflow.
  *
  * *Errors*: `suspended` if the task goes on in a later run, and `fenced` if another worker has it: pass
  * these on.
@@ -345,7 +345,7 @@ export class Job<T> extends Held<T> {
    */
   sleep(name: string, timeMs: number, options?: CallOptions): Promise<void> {
     return unlessSuspended<void>(this[NATIVE], async () => {
-      await durableWait(this[NATIVE], "job.sleep", [name, timeMs], options);
+      await durableWait(this[NATIVE], "job.sleep", [name, currentOrigin(), timeMs], options);
     });
   }
 
@@ -361,7 +361,7 @@ export class Job<T> extends Held<T> {
   ): Promise<S | undefined> {
     const { codec, ...others } = checked(options);
     const found = await unlessSuspended(this[NATIVE], () =>
-      durableWait<Content | undefined>(this[NATIVE], "job.wait", [name], others),
+      durableWait<Content | undefined>(this[NATIVE], "job.wait", [name, currentOrigin()], others),
     );
     // A signal without a value is `null`, because `undefined` means a time-out.
     const values = signalValues(this[VALUES], codec);
@@ -382,7 +382,7 @@ export class Job<T> extends Held<T> {
    */
   first(name: string, among: Iterable<string>, options?: Options.SignalOptions): Promise<string> {
     return unlessSuspended<string>(this[NATIVE], async () => {
-      return await durableWait(this[NATIVE], "job.first", [name, [...among]], options);
+      return await durableWait(this[NATIVE], "job.first", [name, currentOrigin(), [...among]], options);
     });
   }
 
@@ -403,7 +403,7 @@ export class Job<T> extends Held<T> {
     await this.start(name, kind, payload, ofTask);
     const ofWait = { timeoutMs, signal: options.signal };
     const found = await unlessSuspended(this[NATIVE], () =>
-      durableWait<Content | undefined>(this[NATIVE], "job.join_called", [name], ofWait),
+      durableWait<Content | undefined>(this[NATIVE], "job.join_called", [name, currentOrigin()], ofWait),
     );
     return (
       found &&
@@ -425,7 +425,12 @@ export class Job<T> extends Held<T> {
   start(name: string, kind: string, payload: T, options?: Options.TaskOptions): Promise<string> {
     return unlessSuspended(this[NATIVE], () =>
       addThrough(this[VALUES], kind, [payload], options, async (options) => {
-        return await call(this[NATIVE], "job.start", [name, kind, this[VALUES].encode(payload)], options);
+        return await call(
+          this[NATIVE],
+          "job.start",
+          [name, currentOrigin(), kind, this[VALUES].encode(payload)],
+          options,
+        );
       }),
     );
   }
@@ -440,7 +445,7 @@ export class Job<T> extends Held<T> {
    */
   async join<R = T>(name: string, options?: Options.SignalOptions): Promise<R | undefined> {
     const found = await unlessSuspended(this[NATIVE], () =>
-      durableWait<Content | undefined>(this[NATIVE], "job.join", [name], options),
+      durableWait<Content | undefined>(this[NATIVE], "job.join", [name, currentOrigin()], options),
     );
     return (
       found &&
@@ -460,7 +465,7 @@ export class Job<T> extends Held<T> {
    */
   onceWith(name: string, step: Step, options?: CallOptions): Promise<void> {
     return unlessSuspended<void>(this[NATIVE], async () => {
-      await call(this[NATIVE], "job.once_with", [name, step[PARTS]], options);
+      await call(this[NATIVE], "job.once_with", [name, currentOrigin(), step[PARTS]], options);
     });
   }
 
@@ -524,7 +529,7 @@ export class Job<T> extends Held<T> {
    * *Cost*: one round trip, which concurrent calls share.
    */
   spend(budget: string, estimate: number, options?: CallOptions): Promise<string> {
-    return unlessSuspended<string>(this[NATIVE], async () => {
+    return unlessSentBack<string>(this[NATIVE], async () => {
       return await call(this[NATIVE], "job.spend", [currentOrigin(), budget, estimate], options);
     });
   }
@@ -552,14 +557,14 @@ export class Job<T> extends Held<T> {
    * *Cost*: one round trip.
    */
   holdKind(timeMs: number, options?: CallOptions): Promise<void> {
-    return unlessSuspended<void>(this[NATIVE], async () => {
+    return unlessSentBack<void>(this[NATIVE], async () => {
       await call(this[NATIVE], "job.hold_kind", [currentOrigin(), timeMs], options);
     });
   }
 
   /** Keeps all tasks of its tenant queued for this time, as `holdKind` does. */
   holdTenant(timeMs: number, options?: CallOptions): Promise<void> {
-    return unlessSuspended<void>(this[NATIVE], async () => {
+    return unlessSentBack<void>(this[NATIVE], async () => {
       await call(this[NATIVE], "job.hold_tenant", [currentOrigin(), timeMs], options);
     });
   }
@@ -578,7 +583,7 @@ export class Job<T> extends Held<T> {
   ): Promise<S | undefined> {
     const { codec, ...others } = checked(options);
     const found = await unlessSuspended(this[NATIVE], () =>
-      durableWait<Content | undefined>(this[NATIVE], "job.next_message", [name], others),
+      durableWait<Content | undefined>(this[NATIVE], "job.next_message", [name, currentOrigin()], others),
     );
     // A signal without a value is `null`, because `undefined` means a time-out.
     const values = signalValues(this[VALUES], codec);
@@ -592,7 +597,9 @@ export class Job<T> extends Held<T> {
 
   /**
    * Returns whether this task takes the new way at a change of the code. That is false if an earlier run has
-   * already gone past this place without asking. The answer is stored, so it is the same in all later runs.
+   * already gone past this place without asking. The answer is stored, so it is the same in all later runs. If
+   * it is true, a workflow diverges on code that lacks this call, such as the old code in a rolling deploy:
+   * see `assumeNew`.
    *
    * *Errors*: `invalid` if another call has this name; as `sleep`.
    * *Cost*: one round trip; none if it is stored.
@@ -600,6 +607,19 @@ export class Job<T> extends Held<T> {
   isNew(name: string, options?: CallOptions): Promise<boolean> {
     return unlessSuspended<boolean>(this[NATIVE], async () => {
       return await call(this[NATIVE], "job.is_new", [name], options);
+    });
+  }
+
+  /**
+   * Takes the place of `isNew` once the old way is removed from the code. Keep it while tasks that have called
+   * `isNew` are unfinished.
+   *
+   * *Errors*: as `isNew`.
+   * *Cost*: one round trip; none if it is stored.
+   */
+  assumeNew(name: string, options?: CallOptions): Promise<void> {
+    return unlessSuspended<void>(this[NATIVE], async () => {
+      await call(this[NATIVE], "job.assume_new", [name], options);
     });
   }
 

@@ -263,7 +263,7 @@ export interface GroupOptions extends CallOptions {
   backoffMs?: readonly number[] | undefined;
   /** How often an event is delivered at most; 0 means no limit. */
   maxDeliver?: number | undefined;
-  /** The stream that gets events that are given up; empty for none. */
+  /** The stream that gets the dead letters; empty for none. */
   deadLetter?: string | undefined;
 }
 
@@ -828,12 +828,12 @@ export interface SinkOptions extends CallOptions {
    * Default: no pause.
    */
   backoffMs?: readonly number[] | undefined;
-  /** How often an event is delivered at most; then it is given up. Default: no limit. */
+  /** How often an event is delivered at most; then it is a dead letter. Default: no limit. */
   maxDeliver?: number | undefined;
   /**
-   * The name of the stream that gets events that are given up, with the reason in the header "ponos-reason",
-   * and the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was
-   * opened without a scope, that is the scope with its own name. Default: they are dropped.
+   * The name of the stream that gets the dead letters, with the reason in the header "ponos-reason", and the
+   * last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was opened
+   * without a scope, that is the scope with its own name. Default: they are dropped.
    */
   deadLetter?: string | undefined;
   /** How many events may be delivered and not acknowledged at the same time. Default: 1,000. */

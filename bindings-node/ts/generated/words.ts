@@ -160,9 +160,9 @@ export type ObjectKind = "map" | "stream" | "pool";
  *
  * - `"none"`: No order: any free consumer gets the next event.
  * - `"key"`: The events of one key are in order: the next one comes only when the one before it is
- * acknowledged or given up.
- * - `"total"`: All events are in order: the next one comes only when the one before it is acknowledged or
- * given up.
+ * acknowledged or a dead letter.
+ * - `"total"`: All events are in order: the next one comes only when the one before it is acknowledged or a
+ * dead letter.
  */
 export type Ordering = "none" | "key" | "total";
 

@@ -31,6 +31,7 @@ from .handling import _Call, _current, has_failure_log, keep_failure_context, lo
 from .lending import adopt, lender
 from .once import check_retry_if
 from .options import TaskOptions
+from .origin import current_origin, from_origin
 from .outcomes import encoded_result, refuse_result
 from .run import Run, blame
 from .task_branches import TaskWait
@@ -58,12 +59,14 @@ __all__ = [
     "checked_items",
     "class_path",
     "confine_running_loop",
+    "current_origin",
     "decline_if_unreadable",
     "described",
     "described_members",
     "encoded_result",
     "enter",
     "finish_enqueues",
+    "from_origin",
     "hand_over",
     "handler_with",
     "has_failed",

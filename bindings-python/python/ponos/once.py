@@ -22,7 +22,7 @@ from .errors import ConflictError
 from .failure import described
 from .handling import _current
 from .loop_state import frames_of
-from .origin import in_try
+from .origin import current_origin, from_origin
 from .run import run_of
 from .task_branches import TaskWait, in_function
 from .thread_branches import ThreadWait
@@ -122,7 +122,7 @@ class Once:
         return wait(self._job, self._name) if self._retries or self._has_failed else nullcontext()
 
     def _begin(self) -> Any:
-        return self._job._checkpoint("job.once", self._name, self._retries, [self._timeout])
+        return self._job._checkpoint("job.once", self._name, current_origin(), self._retries, [self._timeout])
 
     def _has_to_run(self, action: str, detail: str = "", conflict: str = "") -> bool:
         if action != "raise":
@@ -136,7 +136,7 @@ class Once:
         # Python 3.10 does not count cancellations. One that is yet to be raised is counted already.
         cancels = task.cancelling() - task._must_cancel if hasattr(task, "cancelling") else None
         try:
-            with around_steps.get()(self._name), in_try(self._try):
+            with around_steps.get()(self._name), from_origin(self._try):
                 result = await (self._call() if self._timeout is None else self._call_in_task(self._timeout))
         except BaseException as error:
             if not _is_failure(error, is_cancelled=cancels is None or task.cancelling() > cancels):
@@ -150,7 +150,7 @@ class Once:
     def _try_in_thread(self) -> Any:
         threads = threading.enumerate()
         try:
-            with around_steps.get()(self._name), in_try(self._try):
+            with around_steps.get()(self._name), from_origin(self._try):
                 result = self._function() if self._timeout is None else self._call_in_thread(self._timeout)
         except _Unfinished:
             self._run.unfinished += (self._name,)

@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "60d6bf5e4656ec35"
+SCHEMA = "f6ba9301524bad76"
 
 
 class Announcement(Data, Generic[V]):

@@ -137,6 +137,7 @@ WRITE_OPERATIONS = frozenset(
         "job.hold_tenant",
         "job.next_message",
         "job.is_new",
+        "job.assume_new",
         "job.now",
         "job.uuid",
     }

@@ -69,9 +69,42 @@ fn a_replay_does_not_wait_for_the_calls_inside_parallel_steps() {
 }
 
 #[test]
-fn the_divergence_of_a_step_inside_a_step_names_its_cause() {
+fn a_checkpoint_inside_a_step_is_refused_in_the_first_run() {
+    async fn order(job: Job, world: World) -> Result<Bytes> {
+        let inner = async || match job.payload() {
+            b"step" => world.step(&job, "inner").await.map(drop),
+            b"sleep" => job.sleep("inner", seconds(1)).await,
+            b"wait" => job.wait("inner", None).await.map(drop),
+            b"message" => job.next_message("inner", None).await.map(drop),
+            _ => job.call("inner", "mail", "", TaskOptions::default()).await.map(drop),
+        };
+        let (outer, _) = tokio::try_join!(
+            job.step("outer", || async { inner().await.map(|()| Bytes::new()) }),
+            world.step(&job, "beside"),
+        )?;
+        Ok(outer)
+    }
+    on_each_engine(0, async |[client, _], _| {
+        for call in ["step", "sleep", "wait", "message", "child"] {
+            let (pool, world) = (client.pool(call).await?, World::default());
+            let _worker = world.deploy(&pool, order).await?;
+            let error = pool.enqueue("order", call).await?.result().await.unwrap_err();
+            assert!(error.message().contains(r#""inner" is inside the step "outer""#), "{call}: {error}");
+            assert_eq!(world.effects(), ["beside"], "{call}");
+            assert!(pool.tasks(TaskState::Queued, 9).await?.is_empty());
+        }
+        Ok(())
+    });
+}
+
+#[test]
+fn without_the_context_of_its_step_it_diverges_and_names_its_cause() {
     async fn order(job: Job, world: World) -> Result<()> {
-        job.step("outer", || world.step(&job, "inner")).await?;
+        let inner = || {
+            let (job, world) = (job.clone(), world.clone());
+            async { tokio::spawn(async move { world.step(&job, "inner").await }).await.unwrap() }
+        };
+        job.step("outer", inner).await?;
         job.sleep("pause", seconds(20)).await
     }
     on_each_engine(0, async |[client, _], _| {

@@ -243,3 +243,51 @@ fn a_retry_from_a_step_keeps_the_taken_signals_of_a_workflow_and_names_those_of_
         Ok(())
     });
 }
+
+#[test]
+fn a_repeated_message_does_not_extend_the_wait_for_the_next() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        while job.next_message("add", Some(seconds(60))).await?.is_some() {}
+        world.note("timed out");
+        Ok(())
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let _worker = world.deploy(&pool, order).await?;
+        let task = pool.enqueue("order", "").await?;
+        for _ in 0..3 {
+            task.notify_once("add", "", "the same").await?;
+            sleep(seconds(19)).await;
+        }
+        assert!(world.effects().is_empty());
+        sleep(seconds(6)).await;
+        assert_eq!(world.effects(), ["timed out"]);
+        Ok(())
+    });
+}
+
+#[test]
+fn a_cancelled_task_does_not_stand_for_the_one_that_reuses_its_id() {
+    async fn order(job: Job, _: World) -> Result<Bytes> {
+        if job.wait("go", None).await.is_err() {
+            job.sleep("clean up", seconds(job.payload().len() as u64)).await?;
+        }
+        Ok(Bytes::copy_from_slice(job.payload()))
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let pool = client.pool("p").await?;
+        let _worker = World::default().deploy(&pool, order).await?;
+        let restart = async |id: &str, clean_up_seconds: usize| {
+            let options = TaskOptions::default().id(id).reuse_id();
+            let old = pool.enqueue_with("order", vec![0; clean_up_seconds], options.clone()).await?;
+            sleep(seconds(10)).await;
+            old.cancel().await?;
+            pool.enqueue_with("order", "new", options).await
+        };
+        let new = restart("quick", 2).await?;
+        new.signal("go", "").await?;
+        assert_eq!(new.result().await?, "new");
+        assert_eq!(restart("slow", 60).await.unwrap_err().kind(), ErrorKind::Conflict);
+        Ok(())
+    });
+}

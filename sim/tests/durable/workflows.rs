@@ -226,6 +226,47 @@ fn a_marker_and_a_rename_let_old_and_new_tasks_go_on() {
 }
 
 #[test]
+fn a_task_on_the_new_way_stops_on_the_old_code_and_goes_on_with_assume_new() {
+    async fn checking(job: Job, world: World, is_checked: bool) -> Result<()> {
+        world.step(&job, "charge").await?;
+        job.wait("packed", None).await?;
+        if is_checked {
+            world.step(&job, "check").await?;
+        }
+        world.step(&job, "ship").await.map(drop)
+    }
+    async fn edited(job: Job, world: World) -> Result<()> {
+        let is_new = job.is_new("fraud check").await?;
+        checking(job, world, is_new).await
+    }
+    async fn tidied(job: Job, world: World) -> Result<()> {
+        job.assume_new("fraud check").await?;
+        checking(job, world, true).await
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let worker = world.deploy(&pool, edited).await?;
+        let task = pool.enqueue("order", "").await?;
+        sleep(seconds(30)).await;
+        worker.close().await;
+        let worker = world.deploy(&pool, first_code).await?;
+        task.signal("packed", "").await?;
+        assert_diverges(&task, ["fraud check", "assume_new"]).await?;
+        worker.close().await;
+
+        let worker = world.deploy(&pool, tidied).await?;
+        task.result().await?;
+        assert_eq!(world.effects(), ["charge", "check", "ship"]);
+        let later = pool.enqueue("order", "").await?;
+        sleep(seconds(30)).await;
+        worker.close().await;
+        let _worker = world.deploy(&pool, |job, world| checking(job, world, true)).await?;
+        later.signal("packed", "").await?;
+        later.result_within(seconds(5)).await.map(drop)
+    });
+}
+
+#[test]
 fn a_step_of_one_branch_waits_until_the_other_has_caught_up() {
     async fn parallel(job: Job, world: World) -> Result<()> {
         let approval = async {

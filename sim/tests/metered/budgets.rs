@@ -362,3 +362,32 @@ fn a_refusal_does_not_make_a_spend_beside_it_count_twice() {
         assert_eq!(pool.budgets().await.unwrap()[0].used, 20);
     });
 }
+
+#[test]
+fn a_request_that_waits_for_its_second_budget_keeps_within_the_first() {
+    async fn ask(job: Job, provider: Provider) -> Result<()> {
+        job.spend("requests", 1).await?;
+        job.spend("tokens", job.payload().len() as u64).await?;
+        provider.admit("", 1);
+        Ok(())
+    }
+    stage(0, 2, &[], async |net| {
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
+        pool.limit_budget("requests", Budget::new(5, MINUTE)).await.unwrap();
+        pool.limit_budget("tokens", Budget::new(100, MINUTE)).await.unwrap();
+        for tokens in [100; 3].into_iter().chain([1; 15]) {
+            pool.enqueue("ask", vec![0; tokens]).await.unwrap();
+        }
+        let provider = Provider::default();
+        let handlers = Handlers::new().on("ask", {
+            let provider = provider.clone();
+            move |job| ask(job, provider.clone())
+        });
+        let mut fleet = Fleet::new(&net, 1, handlers);
+        fleet.start(1).await;
+        sleep(15 * MINUTE).await;
+        let served = &provider.0.lock().unwrap().served;
+        assert_eq!(served.len(), 18);
+        assert!(served.windows(6).all(|six| six[5].0 - six[0].0 >= MINUTE), "{served:?}");
+    });
+}

@@ -368,3 +368,75 @@ fn a_step_that_an_operator_has_forgotten_writes_at_its_old_place() {
         }
     });
 }
+
+#[test]
+fn chunks_that_a_step_hands_to_another_branch_stay_and_are_not_doubled() {
+    async fn chat(job: Job) -> Result<()> {
+        let (sender, mut tokens) = tokio::sync::mpsc::unbounded_channel();
+        let stream = async move {
+            for token in ["a", "b", "\n"] {
+                sender.send(token).unwrap();
+                sleep(ms(150)).await;
+            }
+            Ok::<_, Error>(Bytes::new())
+        };
+        let forward = async {
+            while let Some(token) = tokens.recv().await {
+                job.output(token)?;
+            }
+            Ok(())
+        };
+        let parallel = async {
+            job.sleep("moment", ms(50)).await?;
+            job.output("!")
+        };
+        tokio::try_join!(biased; job.once("answer", stream), forward, parallel)?;
+        job.output("\n")?;
+        job.sleep("pause", ms(60_000)).await?;
+        job.output("\n")
+    }
+    stage(0, 2, &[], async |net| {
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
+        let handlers = Handlers::new().on("chat", chat).defaults("chat", KindOptions::default().workflow());
+        let mut fleet = Fleet::new(&net, 1, handlers);
+        fleet.start(1).await;
+        let mut reader = Reader::default();
+        reader.follow(&pool.enqueue("chat", "").await.unwrap()).await;
+        assert_eq!((reader.chunks.concat(), reader.discards), ("a!b\n\n\n".to_owned(), 0));
+    });
+}
+
+#[test]
+fn a_published_value_is_that_of_the_last_run_or_of_its_later_step() {
+    async fn order(job: Job) -> Result<()> {
+        job.publish("status", "open").await?;
+        job.publish("stage", "begun").await?;
+        job.once("pack", async { job.publish("stage", "packed").await.map(|()| Bytes::new()) }).await?;
+        if job.attempt() == 1 {
+            job.publish("status", "failed").await?;
+            return Err(Error::unavailable("it fails"));
+        }
+        match job.payload() {
+            b"step" => job
+                .once("ship", async {
+                    sleep(ms(60_000)).await;
+                    Ok::<_, Error>(Bytes::new())
+                })
+                .await
+                .map(drop),
+            b"wait" => job.wait("go", None).await.map(drop),
+            _ => Ok(()),
+        }
+    }
+    stage(0, 2, &[], async |net| {
+        let (_client, pool) = open(&net, 0, REDIS, 1).await;
+        let mut fleet = Fleet::new(&net, 1, Handlers::new().on("order", order));
+        fleet.start(1).await;
+        for next in ["step", "wait", "end"] {
+            let task = pool.enqueue("order", next).await.unwrap();
+            sleep(ms(20_000)).await;
+            let value = async |name| task.published(name, ms(0)).await.unwrap().unwrap();
+            assert_eq!([value("status").await, value("stage").await], ["open", "packed"], "{next}");
+        }
+    });
+}

@@ -66,7 +66,8 @@ internal class NativeCall(private val on: Handle, val operation: String, private
     fun discard() {
         (value as? Handle)?.free()
         // The core would wait for the end of a function that never runs.
-        if (operation == "job.once" && value == listOf("run")) on.now("job.abandon_once", arguments.first())
+        val isToRun = operation == "job.once" && (value as? List<*>)?.firstOrNull() == "run"
+        if (isToRun) on.now("job.abandon_once", arguments.first())
     }
 
     private fun submit(request: ByteBuffer, buffer: NativeBuffer): Boolean = keeping(this) {

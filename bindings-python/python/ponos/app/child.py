@@ -79,7 +79,9 @@ class Link:
             self._connection.sendall(data)
 
     def ask(self, run: int, name: str, arguments: object) -> Future[Any]:
-        call, number, answer = pickle.dumps((name, arguments)), next(self._numbers), Future[Any]()
+        # Only this process knows from which step the call comes.
+        call = pickle.dumps((name, arguments, hosting.current_origin()))
+        number, answer = next(self._numbers), Future[Any]()
         self._calls[number] = answer
         answer.add_done_callback(partial(self._forget, number))
         self.send("call", number, run, call)

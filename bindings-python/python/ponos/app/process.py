@@ -190,12 +190,14 @@ class Process:
         try:
             if job is None:
                 raise ClosedError("the task has ended")
-            name, arguments = pickle.loads(call)
+            name, arguments, origin = pickle.loads(call)
             value = partial(self._lend, job) if name == LEND else getattr(job, name)
             if arguments is not None:
                 args = [await self._own(each) for each in arguments[0]]
-                value = value(*args, **{key: await self._own(each) for key, each in arguments[1].items()})
-                value = await value if inspect.iscoroutine(value) else value
+                named = {key: await self._own(each) for key, each in arguments[1].items()}
+                with hosting.from_origin(origin):
+                    value = value(*args, **named)
+                    value = await value if inspect.iscoroutine(value) else value
             answer = pickle.dumps((value, None))
         except (Exception, SuspendedError) as error:  # noqa: BLE001 (it is raised in the child)
             try:

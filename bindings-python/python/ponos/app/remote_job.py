@@ -27,9 +27,6 @@ LEND = "lend"
 #: The members in which a task may be suspended.
 WAITS = {"sleep", "wait", "next_message", "first", "call", "join", "_join_called"}
 
-#: The members that need the step of their caller, which only this process knows.
-WITH_ORIGIN = {"output", "spend", "hold_kind", "hold_tenant"}
-
 
 class RemoteJob(sync.Job[Any], Job[Any]):  # type: ignore[misc]
     """Passes everything on to the worker. On an event loop it is a `ponos.Job`, elsewhere a `ponos.sync.Job`."""
@@ -89,8 +86,6 @@ def _method(name: str, is_awaited: bool) -> Callable[..., Any]:
 
     @wraps(getattr(sync.Job, name))
     def method(job: RemoteJob, /, *args: Any, **named: Any) -> Any:
-        if name in WITH_ORIGIN:
-            return getattr(Job if on_event_loop() else sync.Job, name)(job, *args, **named)
         if is_awaited and on_event_loop():
             return awaited(job, args, named)
         with waiting(hosting.ThreadWait, job, args, named):

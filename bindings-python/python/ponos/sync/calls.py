@@ -5068,8 +5068,8 @@ class Stream(Held[V]):
             partitions: For an order by key: how many partitions the keys are divided into, 1 to 1,024. Each partition has one consumer at a time. Default: 64.
             ack_wait: How long a consumer may take to acknowledge an event; then it is delivered again. In seconds. Default: 30 s.
             backoff: The pauses before the second, third … delivery of an event; the last one is used for all that follow. In seconds. Default: no pause.
-            max_deliver: How often an event is delivered at most; then it is given up. Default: no limit.
-            dead_letter: The name of the stream that gets events that are given up, with the reason in the header "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was opened without a scope, that is the scope with its own name. Default: they are dropped.
+            max_deliver: How often an event is delivered at most; then it is a dead letter. Default: no limit.
+            dead_letter: The name of the stream that gets the dead letters, with the reason in the header "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was opened without a scope, that is the scope with its own name. Default: they are dropped.
             max_in_flight: How many events may be delivered and not acknowledged at the same time. Default: 1,000.
             prefetch: How many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256.
             lease: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. In seconds. Default: 5 s.
@@ -5151,8 +5151,8 @@ class Stream(Held[V]):
             partitions: For an order by key: how many partitions the keys are divided into, 1 to 1,024. Each partition has one consumer at a time. Default: 64.
             ack_wait: How long a consumer may take to acknowledge an event; then it is delivered again. In seconds. Default: 30 s.
             backoff: The pauses before the second, third … delivery of an event; the last one is used for all that follow. In seconds. Default: no pause.
-            max_deliver: How often an event is delivered at most; then it is given up. Default: no limit.
-            dead_letter: The name of the stream that gets events that are given up, with the reason in the header "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was opened without a scope, that is the scope with its own name. Default: they are dropped.
+            max_deliver: How often an event is delivered at most; then it is a dead letter. Default: no limit.
+            dead_letter: The name of the stream that gets the dead letters, with the reason in the header "ponos-reason", and the last error of a handler in "ponos-error". It is in the same scope as this stream: if this one was opened without a scope, that is the scope with its own name. Default: they are dropped.
             max_in_flight: How many events may be delivered and not acknowledged at the same time. Default: 1,000.
             prefetch: How many events are fetched ahead of the program. That uses up none of their deliveries. Default: 256.
             lease: How long this consumer keeps its events without a heartbeat, from 1 s to 5 min. In seconds. Default: 5 s.
@@ -5296,7 +5296,7 @@ class Stream(Held[V]):
             ack_wait: How long a consumer may take to acknowledge an event. In seconds.
             backoff: The pauses before the second, third … delivery; a single 0 for no pause. In seconds.
             max_deliver: How often an event is delivered at most; 0 means no limit.
-            dead_letter: The stream that gets events that are given up; empty for none.
+            dead_letter: The stream that gets the dead letters; empty for none.
 
         Errors: `NotFoundError` if there is no such group; `InvalidError` for a bad option.
         Cost: three round trips.
@@ -5566,7 +5566,7 @@ class Job(Held[V]):
     before.
 
     Errors: `SuspendedError` if the task goes on in a later run, and `FencedError` if another worker has it: pass
-    these on; `InvalidError` for a name that is used twice in a run.
+    these on; `InvalidError` for a name that is used twice in a run, and for a call inside a step of a workflow.
     Errors: `SuspendedError` if the task goes on in a later run, and `FencedError` if another worker has it: pass
     these on.
     """
@@ -5952,7 +5952,7 @@ class Job(Held[V]):
         Cost: one round trip; none if it is stored.
         """
         with ThreadWait(self, name):
-            do(self._ask, "job.sleep", name, time)
+            do(self._ask, "job.sleep", name, current_origin(), time)
 
     @overload
     def wait(self, name: str, *, timeout: float | timedelta | None = None, type: type[T]) -> T | None:
@@ -5984,7 +5984,7 @@ class Job(Held[V]):
         Cost: one round trip, and one more for a time-out.
         """
         with ThreadWait(self, name):
-            found = do(self._ask, "job.wait", name, [timeout])
+            found = do(self._ask, "job.wait", name, current_origin(), [timeout])
         return (
             None if found is None else read_stored(self, name, form_of(self._codec, name, type).result, found)
         )
@@ -6001,7 +6001,7 @@ class Job(Held[V]):
         Cost: three round trips; none if it is stored.
         """
         with ThreadWait(self, name):
-            return do(self._ask, "job.first", name, among, [timeout])
+            return do(self._ask, "job.first", name, current_origin(), among, [timeout])
 
     @overload
     def call(
@@ -6192,6 +6192,7 @@ class Job(Held[V]):
                 self._ask,
                 "job.call",
                 name,
+                current_origin(),
                 kind,
                 encode_any(self._codec, payload),
                 [
@@ -6302,6 +6303,7 @@ class Job(Held[V]):
             self._ask,
             "job.start",
             name,
+            current_origin(),
             kind,
             encode_any(self._codec, payload),
             [
@@ -6367,7 +6369,7 @@ class Job(Held[V]):
         Cost: one round trip, and two more with a time-out; none if it is stored.
         """
         with ThreadWait(self, name):
-            found = do(self._ask, "job.join", name, [timeout])
+            found = do(self._ask, "job.join", name, current_origin(), [timeout])
         return read_stored(self, name, form_of(self._codec, name, type).result, found)
 
     def once_with(self, name: str, step: Step) -> None:
@@ -6377,7 +6379,7 @@ class Job(Held[V]):
         Errors: `ConflictError` if a condition of the step does not hold: each run gets that.
         Cost: one round trip; none if it is stored.
         """
-        do(self._ask, "job.once_with", name, getattr(step, "_parts", step))
+        do(self._ask, "job.once_with", name, current_origin(), getattr(step, "_parts", step))
 
     def token_of(self, name: str) -> str:
         """Returns a text that is the same for this name in all runs of this task, and for no other. Give it to another
@@ -6401,7 +6403,7 @@ class Job(Held[V]):
         Consistency: it is stored before the next checkpoint, and before the task ends.
         Cost: it does not wait. The chunks of 100 ms share one write.
         """
-        self._checkpoint("job.output", current_origin(), text)
+        do(self._ask, "job.output", current_origin(), text)
 
     def publish(self, name: str, value: object) -> None:
         """Stores a value under a name, in the place of the last one. `published` of the task reads it in any program,
@@ -6425,7 +6427,7 @@ class Job(Held[V]):
         spent.
         Cost: one round trip, which concurrent calls share.
         """
-        return self._checkpoint("job.spend", current_origin(), budget, estimate)
+        return do(self._ask, "job.spend", current_origin(), budget, estimate)
 
     def settle(self, receipt: str, cost: int) -> None:
         """Replaces the estimate of a `spend` with its true cost. What that frees goes to the tasks that wait.
@@ -6445,11 +6447,11 @@ class Job(Held[V]):
         Errors: `InvalidError` for a resident, or for over 366 days.
         Cost: one round trip.
         """
-        self._checkpoint("job.hold_kind", current_origin(), time)
+        do(self._ask, "job.hold_kind", current_origin(), time)
 
     def hold_tenant(self, time: float | timedelta) -> None:
         """Keeps all tasks of its tenant queued for this time, as `hold_kind` does."""
-        self._checkpoint("job.hold_tenant", current_origin(), time)
+        do(self._ask, "job.hold_tenant", current_origin(), time)
 
     @overload
     def next_message(self, name: str, *, timeout: float | timedelta | None = None, type: type[T]) -> T | None:
@@ -6485,19 +6487,30 @@ class Job(Held[V]):
         Cost: a checkpoint, and another for a `timeout`.
         """
         with ThreadWait(self, name):
-            found = do(self._ask, "job.next_message", name, [timeout])
+            found = do(self._ask, "job.next_message", name, current_origin(), [timeout])
         return (
             None if found is None else read_stored(self, name, form_of(self._codec, name, type).result, found)
         )
 
     def is_new(self, name: str) -> bool:
         """Returns whether this task takes the new way at a change of the code. That is false if an earlier run has
-        already gone past this place without asking. The answer is stored, so it is the same in all later runs.
+        already gone past this place without asking. The answer is stored, so it is the same in all later runs. If it
+        is true, a workflow diverges on code that lacks this call, such as the old code in a rolling deploy: see
+        `assume_new`.
 
         Errors: `InvalidError` if another call has this name; as `sleep`.
         Cost: one round trip; none if it is stored.
         """
         return do(self._ask, "job.is_new", name)
+
+    def assume_new(self, name: str) -> None:
+        """Takes the place of `is_new` once the old way is removed from the code. Keep it while tasks that have called
+        `is_new` are unfinished.
+
+        Errors: as `is_new`.
+        Cost: one round trip; none if it is stored.
+        """
+        do(self._ask, "job.assume_new", name)
 
     def now(self, name: str) -> float:
         """Returns the time at which the first run got here, by the engine's clock. In seconds since 1970.
@@ -6641,7 +6654,7 @@ class Job(Held[V]):
 
     def _join_called(self, name: str, type: object, timeout: object) -> Any:
         with ThreadWait(self, name):
-            found = do(self._ask, "job.join_called", name, [timeout])
+            found = do(self._ask, "job.join_called", name, current_origin(), [timeout])
         return read_stored(self, name, form_of(self._codec, name, type).result, found)
 
     def _check_timeout(self, timeout: object) -> None:

@@ -14,6 +14,7 @@ pub(super) mod journal_cache;
 mod loading;
 mod mailbox;
 mod ordering;
+pub(crate) mod origin;
 mod permits;
 mod records;
 mod signals;

@@ -16,6 +16,7 @@ use ponos_pool_model::pool::durable::replay::{CallId, Next, PASS_OVER_MS};
 use smol_str::SmolStr;
 use tokio::sync::oneshot;
 
+use super::origin::Origin;
 use super::state::CallState;
 use crate::pool::worker::job::Job;
 
@@ -195,6 +196,7 @@ impl Job {
         wait: impl Future<Output = Result<Stored>>,
     ) -> Result<Stored> {
         let ordered = async {
+            self.check_outside_steps(Origin::in_rust(), name)?;
             self.note_activity();
             let (call, recorded) = self.open_call(name).await?;
             let stored = if self.was_interrupted(name, recorded.as_ref()) {

@@ -32,6 +32,8 @@ pub(crate) struct RunState {
     pub(super) journal: Mutex<Journal>,
     /// The functions of `once` that run, by name.
     pub(super) functions: Mutex<BTreeMap<SmolStr, Vec<RunningFunction>>>,
+    /// The tries of those that have returned a result.
+    pub(super) succeeded_tries: Mutex<BTreeSet<CallId>>,
     /// The first and the longest pause of the functions that have their own, by name.
     pub(super) backoffs: Mutex<BTreeMap<SmolStr, (u64, u64)>>,
     /// The mailboxes that its handler has read, by name.
@@ -87,6 +89,8 @@ pub(super) struct Spends {
     pub(super) outside_steps: Vec<SmolStr>,
     /// Whether no checkpoint has followed the last of those, so that a new run would repeat it.
     pub(super) has_unsaved_spend: bool,
+    /// Each budget with the number of its last spend, in the order of their first spends.
+    pub(super) last_numbers: Vec<(SmolStr, u64)>,
     /// How many spends wait in the handler.
     pub(super) waits: usize,
 }

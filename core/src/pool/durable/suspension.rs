@@ -214,6 +214,7 @@ impl Job {
         let work = self.work(name)?;
         self.let_enqueues_catch_up().await;
         self.until_on_path(name).await?;
+        self.publish_replayed_values();
         {
             let mut journal = self.run.journal();
             if journal.cancel_hits_step(name) {

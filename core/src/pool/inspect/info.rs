@@ -101,6 +101,14 @@ impl Shared {
         Ok(None)
     }
 
+    /// See [`TaskInfo::cancelling`].
+    pub(crate) async fn is_cancelling(&self, task: &records::Task) -> Result<bool> {
+        if !task.head.has_parts {
+            return Ok(task.head.cancelled);
+        }
+        Ok(self.infos(std::slice::from_ref(task)).await?.iter().any(|info| info.cancelling))
+    }
+
     #[boxed]
     pub(crate) async fn infos(&self, tasks: &[records::Task]) -> Result<Vec<TaskInfo>> {
         let keys = |task: &records::Task| {

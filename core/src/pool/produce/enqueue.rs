@@ -1,6 +1,7 @@
 //! Adding tasks.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use ponos_base::rt::span;
@@ -19,6 +20,9 @@ use tracing::Instrument;
 use crate::pool::Pool;
 use crate::pool::options::{TaskOptions, check_name};
 use crate::pool::shared::task::Task;
+
+/// With `reuse_id`, an `enqueue` waits this long for the end of a cancelled task that has its id.
+const MAX_CLEAN_UP_WAIT: Duration = Duration::from_secs(5);
 
 /// Tasks that are about to be added: see [`Pool::before_enqueue`].
 #[derive(Clone, Debug)]
@@ -264,6 +268,7 @@ impl Pool {
 
     #[boxed]
     async fn replace_ended(&self, new: &NewTasks, id: &TaskId, add: Add) -> Result<Option<TaskId>> {
+        let mut has_waited = false;
         loop {
             let added = self.add(new, add.clone()).await;
             // The id of a task of another kind is a conflict.
@@ -276,6 +281,16 @@ impl Pool {
             let state = match self.shared.task(id).await? {
                 Some(task) if task.head.state.has_ended() => task.head.state,
                 None if added.is_ok() => continue,
+                // That task will not do the work, so it cannot stand for the new one.
+                Some(task) if self.shared.is_cancelling(&task).await? => {
+                    if std::mem::replace(&mut has_waited, true) {
+                        return Err(Error::conflict(
+                            "the task with this id is cancelled, and still cleans up: enqueue again when it has ended",
+                        ));
+                    }
+                    drop(self.handle(id.clone()).result_within(MAX_CLEAN_UP_WAIT).await);
+                    continue;
+                }
                 _ => return added,
             };
             match self.handle(id.clone()).delete_in(state).await {

@@ -148,7 +148,7 @@ impl Task {
     pub async fn published(&self, name: &str, timeout: Duration) -> Result<Option<Bytes>> {
         let look = || async {
             let (task, published) = self.read_published().await?;
-            let value = published.into_iter().find(|(known, _)| known == name).map(|(_, value)| value);
+            let value = published.into_iter().find(|known| known.name == name).map(|known| known.value);
             Ok((value.is_some() || task.head.state.has_ended()).then_some(value))
         };
         let value = async {
@@ -171,7 +171,7 @@ impl Task {
         let names = async {
             let _pass = self.enter().await?;
             let (_, published) = self.read_published().await?;
-            Ok(published.into_iter().map(|(name, _)| name.into()).collect())
+            Ok(published.into_iter().map(|known| known.name.into()).collect())
         };
         names.await.map_err(self.at("task.published_names"))
     }

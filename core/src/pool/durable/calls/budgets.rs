@@ -22,8 +22,9 @@ use ponos_pool_model::pool::wire::Wire;
 use tokio::sync::RwLockReadGuard;
 
 use crate::pool::control::budgets::LONGEST_PERIOD;
-use crate::pool::durable::calls::origin::Origin;
 use crate::pool::durable::ordering::Written;
+use crate::pool::durable::origin::Origin;
+use crate::pool::durable::state::Spends;
 use crate::pool::options::check_name;
 use crate::pool::worker::job::Job;
 use crate::pool::worker::lending::LentPermit;
@@ -38,6 +39,28 @@ const MAX_OPEN_RECEIPTS: usize = 10_000;
 
 /// A provider may send `Retry-After: 0`, and a hold uses no retry. Without a pause, its tasks would call in a busy loop.
 const MIN_HOLD: Duration = Duration::from_millis(250);
+
+/// A spend that its budget has counted.
+struct Granted<'a> {
+    slot: u64,
+    has_waited: bool,
+    /// No refusal sends the task back while this is held.
+    asking: RwLockReadGuard<'a, ()>,
+}
+
+impl Spends {
+    /// The open spends that pay for the same request as the next one of this budget. They follow its last spend, and their budgets
+    /// come before it in each round.
+    fn open_before(&self, budget: &str) -> Vec<Receipt> {
+        let last =
+            self.last_numbers.iter().find(|(known, _)| known == budget).map_or(0, |(_, number)| *number);
+        let earlier = self.last_numbers.iter().take_while(|(known, _)| known != budget);
+        earlier
+            .filter(|(_, number)| *number > last)
+            .filter_map(|(_, number)| self.receipts.get(number).cloned())
+            .collect()
+    }
+}
 
 /// Counts a try as one that has asked to go back to the queue, until it is dropped.
 struct Refusal<'a> {
@@ -136,12 +159,18 @@ impl Job {
         if call.is_some() || !(is_stored || is_replaying) {
             let _no_suspension = self.work(budget)?;
             self.check_tenants_of_call(budget).await?;
-            let slot;
-            (slot, _asking) = self.until_granted(&owner, call, budget, estimate).await?;
+            let granted = self.until_granted(&owner, call, budget, estimate).await?;
+            if granted.has_waited {
+                drop(granted.asking);
+                self.renew_spends_before(&owner, call, budget).await?;
+                _asking = owner.durable.asking.read().await;
+            } else {
+                _asking = granted.asking;
+            }
             receipt = Some(Receipt {
                 number: 0,
                 budget: budget.into(),
-                slot,
+                slot: granted.slot,
                 estimate,
                 is_of_step: call.is_some(),
             });
@@ -150,6 +179,10 @@ impl Job {
         }
         let spends = &mut *self.run.durable.spends.lock();
         spends.count += 1;
+        match spends.last_numbers.iter_mut().find(|(known, _)| known == budget) {
+            Some((_, number)) => *number = spends.count,
+            None => spends.last_numbers.push((budget.into(), spends.count)),
+        }
         match call {
             Some(call) => spends.paid_tries.push(call),
             None if is_stored || self.run.task.is_resident() => {}
@@ -165,6 +198,29 @@ impl Job {
             spends.receipts.pop_first();
         }
         Ok(format!("{}-{}", self.fence(), spends.count))
+    }
+
+    /// One request may need several budgets, as of requests and of tokens. While the last spend has waited, the earlier ones have aged,
+    /// and their units may be free again. So they are made anew.
+    async fn renew_spends_before(&self, owner: &Run, call: Option<CallId>, budget: &str) -> Result<()> {
+        const EACH_JOB: &str = "the jobs of one call spend one by one, and have waited in between: \
+            if they share a request, it can exceed the budget, so spend its whole estimate on one job";
+        let has_open_spend = |run: &Arc<Run>| {
+            !Arc::ptr_eq(run, &self.run)
+                && run.durable.spends.lock().receipts.values().any(|open| open.budget == budget)
+        };
+        if self.run.runs_of_call().iter().any(has_open_spend) {
+            self.warn_once(EACH_JOB);
+        }
+        let aged = self.run.durable.spends.lock().open_before(budget);
+        for receipt in aged {
+            self.apply_settle(&self.run, &receipt, 0).await;
+            // Its handler must not settle the old spend as well, if the new one fails.
+            self.run.durable.spends.lock().receipts.remove(&receipt.number);
+            let slot = self.until_granted(owner, call, &receipt.budget, receipt.estimate).await?.slot;
+            self.run.durable.spends.lock().receipts.insert(receipt.number, Receipt { slot, ..receipt });
+        }
+        Ok(())
     }
 
     /// A tenant's rate has to count only its own tasks, and hold only those. So a call of several tenants goes back, unless it
@@ -186,14 +242,13 @@ impl Job {
         if self.loses_nothing_by_stopping() { Err(self.go_back()) } else { Ok(()) }
     }
 
-    /// Returns the slot that counts the spend.
     async fn until_granted<'a>(
         &self,
         owner: &'a Run,
         call: Option<CallId>,
         budget: &str,
         cost: u64,
-    ) -> Result<(u64, RwLockReadGuard<'a, ()>)> {
+    ) -> Result<Granted<'a>> {
         let began = time::now();
         let _refusal = Refusal::new(&self.run, call);
         let mut waiting = None;
@@ -205,7 +260,7 @@ impl Job {
             let Spent { slot, due, asks_at, is_of_tenant, holds } =
                 self.ask_budget(budget, cost, goes_back).await?;
             if slot > 0 {
-                break (slot, asking);
+                break Granted { slot, has_waited: waiting.is_some(), asking };
             }
             drop(asking);
             self.store_holds(holds).await;
@@ -336,10 +391,17 @@ impl Job {
             None if fence < self.fence() => self.take_stored_receipt(fence, number).await?,
             None => None,
         };
-        let Some(Receipt { budget, slot, estimate, .. }) = open else { return Ok(()) };
+        if let Some(receipt) = open {
+            self.apply_settle(run.as_ref().unwrap_or(&self.run), &receipt, cost).await;
+        }
+        Ok(())
+    }
+
+    async fn apply_settle(&self, spender: &Run, receipt: &Receipt, cost: u64) {
+        let Receipt { budget, slot, estimate, .. } = receipt.clone();
         let pool = &self.runner.supervisor.pool;
         let token = pool.shared.new_token();
-        let tenant = run.as_ref().unwrap_or(&self.run).task.spec.tenant.clone();
+        let tenant = spender.task.spec.tenant.clone();
         let settle =
             Settle { token, budget: budget.clone(), tenant, slot, estimate, cost: cost.min(MAX_UNITS) };
         match pool.apply_to_budget(&self.runner.pool, &budget, Arc::new(Command::Settle(settle))).await {
@@ -350,7 +412,6 @@ impl Job {
                 tracing::warn!(id = ?self.id(), ?budget, %error, "a spend was not settled, and keeps its estimate");
             }
         }
-        Ok(())
     }
 
     /// Removes a receipt that an earlier run has left open, so that no other run settles it too.

@@ -134,6 +134,7 @@ impl Job {
         payload: Bytes,
         options: TaskOptions,
     ) -> Result<Task> {
+        self.check_outside_steps(crate::pool::durable::origin::Origin::in_rust(), name)?;
         let name = &*self.stored_name(name);
         if options.detached {
             self.note_exact_call();

@@ -6,7 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, Result, quoted};
-use ponos_pool_model::pool::checkpoint::Restart;
+use ponos_pool_model::pool::checkpoint::{Restart, timeout_name};
 use ponos_pool_model::pool::durable::mailbox::{Envelope, checkpoint_name, mailbox_of};
 use ponos_pool_model::pool::keys::part;
 use ponos_pool_model::pool::task::Outcome;
@@ -14,6 +14,7 @@ use ponos_pool_model::pool::wire::Wire;
 use smol_str::SmolStr;
 
 use crate::pool::durable::mailbox::check_mailbox;
+use crate::pool::durable::origin::Origin;
 use crate::pool::produce::requests::answer;
 use crate::pool::worker::job::Job;
 use crate::pool::worker::run::Run;
@@ -28,11 +29,17 @@ impl Job {
     pub async fn next_message(&self, name: &str, timeout: Option<Duration>) -> Result<Option<Bytes>> {
         let received = async {
             check_mailbox(name)?;
+            self.check_outside_steps(Origin::in_rust(), name)?;
             self.note_exact_call();
             self.send_answer(name, None);
+            // Duplicates do not extend the timeout, so it counts from the first wait.
+            let mut began: Option<u64> = None;
             loop {
-                let Some(envelope) = self.next_envelope(name, timeout).await? else { return Ok(None) };
+                let waited = began.map_or(0, |began| self.engine_time().saturating_sub(began));
+                let left = timeout.map(|timeout| timeout.saturating_sub(Duration::from_millis(waited)));
+                let Some(envelope) = self.next_envelope(name, left).await? else { return Ok(None) };
                 if self.is_duplicate(name, &envelope) {
+                    began = began.or_else(|| self.start_of_last_wait(name));
                     continue;
                 }
                 let payload = envelope.message.payload.clone();
@@ -68,6 +75,14 @@ impl Job {
         let envelope = Envelope::open(self.wait(&checkpoint, None).await?.unwrap_or_default());
         self.run.durable.mailboxes.lock().entry(name.into()).or_default().taken = number;
         Ok(Some(envelope))
+    }
+
+    /// When a run began the wait with a timeout that has got the last message of this mailbox.
+    fn start_of_last_wait(&self, mailbox: &str) -> Option<u64> {
+        let taken = self.run.durable.mailboxes.lock().get(mailbox).map_or(0, |cursor| cursor.taken);
+        let message = checkpoint_name(mailbox, taken);
+        let count = self.run.durable.names.lock().timed_waits.get(&message).copied().unwrap_or(0);
+        self.run.journal().get(&timeout_name(&message, count)).map(|stored| stored.checkpoint.began)
     }
 
     /// Names the last message of this mailbox; or, without a name, the last thing that the handler has got, if that is a message.

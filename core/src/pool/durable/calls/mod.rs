@@ -8,7 +8,6 @@ mod enqueue;
 mod inputs;
 mod messages;
 pub(crate) mod once;
-pub(crate) mod origin;
 mod output;
 pub(super) mod refusals;
 mod step_retries;

@@ -15,8 +15,8 @@ use ponos_pool_model::pool::durable::replay::UNORDERED;
 use ponos_pool_model::pool::durable::replay::events::{CallEnd, Delivery};
 use ponos_pool_model::pool::wire::Wire;
 
-use crate::pool::durable::calls::origin::{TRY, Try};
 use crate::pool::durable::ordering::{OpenCall, Written, error_end};
+use crate::pool::durable::origin::{Origin, TRY, Try};
 use crate::pool::durable::records::Work;
 use crate::pool::durable::state::RunningFunction;
 use crate::pool::options::check_name;
@@ -315,6 +315,7 @@ impl Job {
         let retries = retries.or_else(|| self.default_retries());
         let begun = async {
             check_name("the name", name)?;
+            self.check_outside_steps(Origin::in_rust(), name)?;
             self.note_activity();
             self.check_awake()?;
             let (call, recorded) = self.open_call(name).await?;
@@ -436,7 +437,9 @@ impl Job {
         let ended = async {
             let (call, work, retries) =
                 self.take_function(name).ok_or_else(|| Error::internal("no such function runs"))?;
-            if !matches!(end, FunctionEnd::Returned(_)) {
+            if matches!(end, FunctionEnd::Returned(_)) {
+                self.run.durable.succeeded_tries.lock().insert(call.state.id);
+            } else {
                 self.discard_output_of(name);
             }
             let stored = match (end, retries) {

@@ -3,12 +3,13 @@
 use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Error, ErrorKind, Result, quoted};
-use ponos_pool_model::pool::output::writer::{Flush, TooLarge};
-use ponos_pool_model::pool::output::{MAX_OUTPUT_BYTES, MAX_PUBLISHED_BYTES};
+use ponos_pool_model::pool::output::TooLarge;
+use ponos_pool_model::pool::output::writer::{Flush, Place};
+use ponos_pool_model::pool::output::{MAX_OUTPUT_BYTES, MAX_PUBLISHED_BYTES, PublishedValue};
 use tokio::sync::oneshot;
 
-use crate::pool::durable::calls::origin::Origin;
 use crate::pool::durable::ordering::Written;
+use crate::pool::durable::origin::Origin;
 use crate::pool::options::check_name;
 use crate::pool::shared::fenced;
 use crate::pool::worker::job::Job;
@@ -37,12 +38,15 @@ impl Job {
         }
         self.note_activity();
         self.check_unended()?;
-        let step = self.try_of(origin)?.map(|(_, name)| name);
-        if step.is_none() {
-            self.check_unreturned()?;
-        }
+        let place = match self.try_of(origin)? {
+            Some((_, step)) => Place::Step(step),
+            None => {
+                self.check_unreturned()?;
+                self.any_running_step().map_or(Place::Outside, Place::Beside)
+            }
+        };
         let journal = self.run.journal();
-        let written = self.run.output().write(step, Bytes::copy_from_slice(text.as_bytes()), &journal);
+        let written = self.run.output().write(place, Bytes::copy_from_slice(text.as_bytes()), &journal);
         drop(journal);
         written.map_err(|TooLarge(bytes)| {
             let message = format!(
@@ -56,7 +60,7 @@ impl Job {
     }
 
     /// Stores a value under a name, in the place of the last one. Any process reads it with
-    /// [`Task::published`](crate::pool::Task::published), for as long as the task is kept. A replay does not set it back.
+    /// [`Task::published`](crate::pool::Task::published), for as long as the task is kept. A replay does not set it back to an earlier one.
     ///
     /// *Errors*: `Limited` if all values and their names have over 64 KiB; `Suspended` and `Fenced` if this run is over. *Cost*: one round
     /// trip, which sends all values of the task.
@@ -72,7 +76,13 @@ impl Job {
         check_name("the name", name)?;
         let is_replaying = self.is_replaying();
         self.check_unended()?;
-        self.run.output().publish(name, value, is_replaying).map_err(|TooLarge(bytes)| {
+        let value =
+            PublishedValue { name: name.into(), value, step: self.any_running_step().unwrap_or_default() };
+        let published = {
+            let journal = self.run.journal();
+            self.run.output().publish(value, is_replaying.then_some(&journal))
+        };
+        published.map_err(|TooLarge(bytes)| {
             let message = format!(
                 "with {} the published values would have {bytes} bytes and the limit is {MAX_PUBLISHED_BYTES}: store large values elsewhere",
                 quoted(name)
@@ -87,6 +97,14 @@ impl Job {
             .spawn(async move { drop(done.send(runner.flush_output(&run, Flush::Changes).await)) });
         let stored = stored.await.unwrap_or_else(|_| Err(fenced()));
         self.check_awake().and(stored)
+    }
+
+    /// To be called before the run does something new.
+    pub(in crate::pool::durable) fn publish_replayed_values(&self) {
+        if self.run.has_output() && !self.run.journal().is_behind() {
+            self.run.output().end_replay_of_values();
+            self.runner.flush_output_soon(&self.run);
+        }
     }
 
     fn check_unended(&self) -> Result<()> {
@@ -119,7 +137,12 @@ impl Job {
 
     /// A try of this step has ended without a result. A handler that is stopped keeps its output until it runs again.
     pub(super) fn discard_output_of(&self, step: &str) {
+        const KEPT: &str = "output that was written while a failed step ran is kept, because it did not come from that step's context: \
+            if it belongs to the step, call output in the step's own function, or in a task that the step starts";
         if self.run.has_output() && self.records_errors() {
+            if self.run.output().has_chunks_beside(step) {
+                self.warn_once(KEPT);
+            }
             let journal = self.run.journal();
             self.run.output().discard_step(step, &journal);
             drop(journal);

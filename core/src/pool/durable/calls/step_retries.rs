@@ -14,8 +14,8 @@ use ponos_pool_model::pool::durable::replay::events::{ErrorDetail, Event};
 use ponos_pool_model::pool::retry::Retry;
 
 use super::once::{Function, FunctionEnd, NextAction};
-use crate::pool::durable::calls::origin::TRY;
 use crate::pool::durable::ordering::OpenCall;
+use crate::pool::durable::origin::TRY;
 use crate::pool::durable::records::shortened;
 use crate::pool::worker::job::Job;
 use crate::pool::worker::step_observer::observe;

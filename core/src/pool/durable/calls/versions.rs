@@ -9,6 +9,7 @@ use ponos_model::hash;
 use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, Stored};
 use ponos_pool_model::pool::durable::replay::UNORDERED;
 use ponos_pool_model::pool::durable::replay::events::caught_name;
+use ponos_pool_model::pool::durable::replay::markers::Marker;
 use ponos_pool_model::pool::wire::Wire;
 use smol_str::SmolStr;
 
@@ -17,15 +18,35 @@ use crate::pool::worker::job::Job;
 
 impl Job {
     /// Whether this task takes the new way at a change of the code. That is false if an earlier run has already gone past this place
-    /// without asking. The answer is stored, so it is the same in all later runs.
+    /// without asking. The answer is stored, so it is the same in all later runs. If it is true, a workflow diverges on code that
+    /// lacks this call, such as the old code in a rolling deploy: see [`Job::assume_new`].
     ///
     /// *Errors*: `Invalid` if another call has this name; `Suspended` and `Fenced` if this run is over. *Cost*: one round trip; none if it is stored.
     pub async fn is_new(&self, change: &str) -> Result<bool> {
         let is_new = || {
-            let journal = self.run.journal();
-            (!journal.is_behind() && !journal.is_before_retried_call()).to_string()
+            let is_new = self.is_at_new_place();
+            // A replay skips a step, and so a call that may be inside one.
+            if is_new && self.is_workflow() && self.any_running_step().is_none() {
+                self.run.journal().replay.log(Marker::NewWay(change.into()).event());
+            }
+            is_new.to_string()
         };
         self.fixed_value(change, false, is_new).await.map_err(|error| error.at("job.is_new", self.kind()))
+    }
+
+    /// Takes the place of [`Job::is_new`] once the old way is removed from the code. Keep it while tasks that have called `is_new` are
+    /// unfinished.
+    ///
+    /// *Errors*, *cost*: as [`Job::is_new`].
+    pub async fn assume_new(&self, change: &str) -> Result<()> {
+        // The answer is for the workers that still ask.
+        let stored = self.fixed_value::<bool>(change, false, || self.is_at_new_place().to_string()).await;
+        stored.map(drop).map_err(|error| error.at("job.assume_new", self.kind()))
+    }
+
+    fn is_at_new_place(&self) -> bool {
+        let journal = self.run.journal();
+        !journal.is_behind() && !journal.is_before_retried_call()
     }
 
     /// The time at which the first run got here, by the engine's clock.
@@ -46,7 +67,7 @@ impl Job {
         Ok(quoted.map_err(|error| error.at("job.uuid", self.kind()))?.trim_matches('"').to_owned())
     }
 
-    /// Stores a value as JSON. No replay requires it, so code may add and remove such a call at any place.
+    /// Stores a value as JSON. It has no place in the order of outcomes, so code may add such a call anywhere.
     async fn fixed_value<T: std::str::FromStr>(
         &self,
         name: &str,

@@ -100,6 +100,9 @@ impl Runner {
         conclusion: Conclusion,
     ) -> Conclusion {
         let mut flush = Flush::Changes;
+        if matches!(conclusion.outcome, Outcome::Done(_)) || !run.journal().is_behind() {
+            run.output().end_replay_of_values();
+        }
         match conclusion.outcome {
             Outcome::Done(_) | Outcome::Open(_) => return self.end_behind_output(run, conclusion).await,
             Outcome::Wait(..) => {

@@ -34,6 +34,9 @@ const DURABLE: [&str; 12] = [
     "task.signal_statement",
 ];
 
+/// The operations that may send a task back to its queue. They reject then, unlike a suspension.
+const SEND_BACK: [&str; 3] = ["job.spend", "job.hold_kind", "job.hold_tenant"];
+
 /// Whether a class of the binding extends this one.
 pub(super) fn is_extended(class: &Class<'_>) -> bool {
     class.role == Role::Delivery || class.role == Role::Object && class.object.marks.has("extended")
@@ -233,9 +236,10 @@ fn method(
     let name = if result == "Option<Duration>" { name + "Ms" } else { name };
     let takes = takes.join(", ");
     let adds_task = operation.adds_tasks();
+    let sends_back = SEND_BACK.contains(&operation.id.as_str());
     *out += &match adds_task {
         _ if *waits && object.word == "job" => {
-            render!("node/calls.ts#suspendable", docs, name, takes, returned, body, adds_task)
+            render!("node/calls.ts#suspendable", docs, name, takes, returned, body, adds_task, sends_back)
         }
         true => render!(
             "node/calls.ts#through_middleware",

@@ -273,8 +273,6 @@ fn body(
             "taken".to_owned()
         }
         true if object.marks.has("calls_handlers") => format!("{}self._until({sends})", io.awaits()),
-        // The job of a child process finds the origin itself, and passes only this on to its worker.
-        true if operation.takes("Origin") => format!("{}self._checkpoint({sends})", io.awaits()),
         true => format!("{}do(self._ask, {sends})", io.awaits()),
         false => format!("self._ask({sends})"),
     };

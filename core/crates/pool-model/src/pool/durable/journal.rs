@@ -172,6 +172,12 @@ impl Journal {
         self.checkpoints.get(name)
     }
 
+    /// Whether a call has a stored result.
+    #[must_use]
+    pub fn is_done(&self, name: &str) -> bool {
+        self.get(name).is_some_and(|stored| stored.checkpoint.state == CheckpointState::Done)
+    }
+
     /// The name of the checkpoint that was begun last.
     #[must_use]
     pub fn newest_checkpoint(&self) -> Option<&SmolStr> {

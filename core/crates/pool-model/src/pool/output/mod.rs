@@ -10,6 +10,7 @@
 pub mod reader;
 #[cfg(test)]
 mod tests;
+mod values;
 pub mod writer;
 
 use bytes::Bytes;
@@ -28,15 +29,29 @@ pub const CHUNK_OVERHEAD_BYTES: usize = 8;
 /// How many bytes the published values of a task may have, with their names.
 pub const MAX_PUBLISHED_BYTES: usize = 64 << 10;
 
+/// A write would make the output, or the published values, so large.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TooLarge(pub usize);
+
 /// The published values of a task, sorted by name.
-pub type Published = Vec<(SmolStr, Bytes)>;
+pub type Published = Vec<PublishedValue>;
 
 structs! {
+    /// A value that a handler has published.
+    pub struct PublishedValue {
+        /// Its name.
+        pub name: SmolStr,
+        /// Its bytes.
+        pub value: Bytes,
+        /// A step that was running at that time, and may have published it; empty for none.
+        pub step: SmolStr,
+    }
+
     /// The place in a handler at which a chunk was written.
     pub struct Source {
         /// Whether it is inside a step.
         pub is_step: bool,
-        /// The name of that step.
+        /// The name of that step. Outside of steps: a step that was running meanwhile, if any.
         pub step: SmolStr,
         /// Outside of steps: the [cursor](crate::pool::durable::replay::Replay::cursor) of the handler.
         pub cursor: u64,
@@ -78,6 +93,12 @@ structs! {
         pub marks: Vec<Mark>,
         /// Its chunks.
         pub passages: Vec<Passage>,
+    }
+}
+
+impl Source {
+    fn is_beside_step(&self) -> bool {
+        !self.is_step && !self.step.is_empty()
     }
 }
 

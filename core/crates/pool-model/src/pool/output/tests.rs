@@ -3,7 +3,7 @@
 use ponos_model::hash::mix;
 
 use super::reader::{Cursor, Pages};
-use super::writer::{Flush, Writer};
+use super::writer::{Flush, Place, Writer};
 use super::{MAX_OUTPUT_BYTES, Page};
 use crate::pool::command::Claim;
 use crate::pool::durable::journal::Journal;
@@ -68,7 +68,7 @@ fn a_reader_gets_the_stored_list_from_every_cursor() {
                 }
                 _ => {
                     let text = bytes::Bytes::from((chance / 64 % 3).to_string());
-                    writer.write(Some(step.into()), text.clone(), &journal).unwrap();
+                    writer.write(Place::Step(step.into()), text.clone(), &journal).unwrap();
                     written.push((step, text));
                 }
             }
@@ -99,9 +99,9 @@ fn a_new_generation_discards_nothing_and_bounds_the_stored_bytes() {
     let mut writer = Writer::default();
     let mut stored = Pages::default();
     let mut reader = Reader::default();
-    writer.write(Some("done".into()), "kept".into(), &journal).unwrap();
+    writer.write(Place::Step("done".into()), "kept".into(), &journal).unwrap();
     for _ in 0..30 {
-        writer.write(Some("failing".into()), vec![b'x'; 1 << 20].into(), &journal).unwrap();
+        writer.write(Place::Step("failing".into()), vec![b'x'; 1 << 20].into(), &journal).unwrap();
         store(&mut writer, &mut stored, Flush::Changes);
         writer.discard_step("failing", &Journal::default());
         assert!(stored.pages.iter().map(|page| page.encode().len()).sum::<usize>() < 3 * MAX_OUTPUT_BYTES);
@@ -117,7 +117,7 @@ fn a_task_that_another_run_has_ended_without_output_has_none() {
     let mut writer = Writer::default();
     let mut stored = Pages::default();
     let mut reader = Reader::default();
-    writer.write(None, "half".into(), &Journal::default()).unwrap();
+    writer.write(Place::Outside, "half".into(), &Journal::default()).unwrap();
     store(&mut writer, &mut stored, Flush::Changes);
     reader.read(&stored);
     stored.require_end_by(7);

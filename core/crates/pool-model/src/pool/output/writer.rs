@@ -3,6 +3,8 @@
 //! A chunk of a step counts if that step is done, or has remembered a value behind it.
 //! A chunk outside of steps counts if a checkpoint has followed it, or its run ends the task.
 //! A replay writes such chunks again. That is silent if the text is the same, and otherwise the new text takes the place of the old one.
+//! A chunk *beside* a step was written outside of steps while that step ran. It may come from a callback of the step, which no replay
+//! calls. So it stays if the step is done, whether a replay writes it again or not.
 //! Relies on: each page is stored before the next one, and before the checkpoint or the end that follows it.
 
 use std::collections::BTreeMap;
@@ -13,8 +15,8 @@ use ponos_model::hash;
 use smol_str::SmolStr;
 
 use super::reader::Pages;
-use super::{Chunk, MAX_OUTPUT_BYTES, MAX_PUBLISHED_BYTES, Mark, Page, Passage, Published, Source};
-use crate::pool::checkpoint::CheckpointState;
+use super::values::Values;
+use super::{Chunk, MAX_OUTPUT_BYTES, Mark, Page, Passage, Published, PublishedValue, Source, TooLarge};
 use crate::pool::command::{Append, Claim, Record};
 use crate::pool::durable::journal::Journal;
 use crate::pool::wire::Wire;
@@ -39,9 +41,16 @@ pub enum Flush {
     End,
 }
 
-/// A write would make the output, or the published values, so large.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TooLarge(pub usize);
+/// Where in its handler a chunk is written.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Place {
+    /// Inside this step.
+    Step(SmolStr),
+    /// Outside of steps, while this one runs.
+    Beside(SmolStr),
+    /// While no step runs.
+    Outside,
+}
 
 /// What the engine has, or is about to get.
 #[derive(Debug, Default)]
@@ -72,9 +81,10 @@ pub struct Writer {
     unreplayed: Range<usize>,
     /// None of them before this index is a chunk of a step. It saves a search for each chunk.
     next_step: usize,
-    published: BTreeMap<SmolStr, Bytes>,
+    /// The texts that earlier runs have written beside steps, and this one has not.
+    unreplayed_beside_steps: Vec<Bytes>,
+    values: Values,
     has_new_output: bool,
-    has_new_values: bool,
     sent: Sent,
 }
 
@@ -88,7 +98,7 @@ impl Writer {
     /// The writer of a later run. `stored` begins with page 0.
     #[must_use]
     pub fn resume(stored: &Pages, published: Published, journal: &Journal) -> Self {
-        let mut writer = Self { published: published.into_iter().collect(), ..Self::default() };
+        let mut writer = Self { values: Values::new(published), ..Self::default() };
         for page in &stored.pages {
             writer.chunks.truncate(page.start as usize);
             writer.chunks.extend(page.chunks());
@@ -105,6 +115,9 @@ impl Writer {
             fence: stored.pages.last().map_or(0, |page| page.fence),
         };
         writer.discard_unconfirmed(journal);
+        writer.discard(|_, source| source.is_beside_step() && !journal.is_done(&source.step));
+        let beside_steps = writer.chunks.iter().filter(|chunk| chunk.source.is_beside_step());
+        writer.unreplayed_beside_steps = beside_steps.map(|chunk| chunk.text.clone()).collect();
         writer.unreplayed = 0..writer.chunks.len();
         writer
     }
@@ -118,17 +131,19 @@ impl Writer {
     /// Whether it has something that no page has.
     #[must_use]
     pub const fn has_changes(&self) -> bool {
-        self.has_new_output || self.has_new_values
+        self.has_new_output || self.values.has_changes
     }
 
     /// Adds a chunk, unless it is outside of steps and an earlier run has written it.
     ///
     /// # Errors
     /// Above [`MAX_OUTPUT_BYTES`].
-    pub fn write(&mut self, step: Option<SmolStr>, text: Bytes, journal: &Journal) -> Result<(), TooLarge> {
-        let source = match step {
-            Some(step) => Source { is_step: true, step, cursor: 0 },
-            None => Source { cursor: journal.replay.cursor(), ..Source::default() },
+    pub fn write(&mut self, origin: Place, text: Bytes, journal: &Journal) -> Result<(), TooLarge> {
+        let mut source = match &origin {
+            Place::Step(step) => Source { is_step: true, step: step.clone(), cursor: 0 },
+            Place::Outside | Place::Beside(_) => {
+                Source { cursor: journal.replay.cursor(), ..Source::default() }
+            }
         };
         if text.is_empty() {
             return Ok(());
@@ -136,10 +151,13 @@ impl Writer {
         let mut place = self.chunks.len();
         if !source.is_step {
             self.pass_finished_steps(&source, journal);
-            if self.replays(&source, &text, journal) {
+            if self.replays(&source, &text, journal) || self.replays_beside_step(&text, journal) {
                 return Ok(());
             }
             place = self.make_room(&source, journal);
+            if let Place::Beside(step) = origin {
+                source.step = step;
+            }
         } else if !self.unreplayed.is_empty() && !self.may_skip_rounds(journal) {
             place = self.place_of_step(journal);
         }
@@ -193,6 +211,19 @@ impl Writer {
         true
     }
 
+    /// Whether an earlier run has written this text beside a step. A replay has that step at once, so the place may differ.
+    fn replays_beside_step(&mut self, text: &Bytes, journal: &Journal) -> bool {
+        let texts = &mut self.unreplayed_beside_steps;
+        let found = journal.is_replaying().then(|| texts.iter().position(|known| known == text)).flatten();
+        found.map(|index| texts.remove(index)).is_some()
+    }
+
+    /// Whether a chunk was written beside this step.
+    #[must_use]
+    pub fn has_chunks_beside(&self, step: &str) -> bool {
+        self.chunks.iter().any(|chunk| chunk.source.is_beside_step() && chunk.source.step == step)
+    }
+
     /// Discards what earlier runs have written in the place of a new chunk outside of steps, and returns that place.
     fn make_room(&mut self, source: &Source, journal: &Journal) -> usize {
         // A loop that goes on at a remembered value does not write its earlier rounds again, so they have to stay.
@@ -242,27 +273,21 @@ impl Writer {
     pub fn end_replay(&mut self, journal: &Journal) {
         if !self.may_skip_rounds(journal) {
             let unreplayed = self.unreplayed.clone();
-            self.discard(|index, source| !source.is_step && unreplayed.contains(&index));
+            self.discard(|index, source| source.step.is_empty() && unreplayed.contains(&index));
         }
     }
 
-    /// Sets a value. A replay does not take it back to an older one.
+    /// Sets a value. `replay` is the journal of a run that is still replaying: its values count from [`Writer::end_replay_of_values`] on.
     ///
     /// # Errors
-    /// Above [`MAX_PUBLISHED_BYTES`].
-    pub fn publish(&mut self, name: &str, value: Bytes, is_replaying: bool) -> Result<(), TooLarge> {
-        if self.published.get(name).is_some_and(|known| is_replaying || *known == value) {
-            return Ok(());
-        }
-        let others = self.published.iter().filter(|(other, _)| *other != name);
-        let bytes =
-            name.len() + value.len() + others.map(|(name, value)| name.len() + value.len()).sum::<usize>();
-        if bytes > MAX_PUBLISHED_BYTES {
-            return Err(TooLarge(bytes));
-        }
-        self.published.insert(name.into(), value);
-        self.has_new_values = true;
-        Ok(())
+    /// Above [`MAX_PUBLISHED_BYTES`](super::MAX_PUBLISHED_BYTES).
+    pub fn publish(&mut self, value: PublishedValue, replay: Option<&Journal>) -> Result<(), TooLarge> {
+        self.values.publish(value, replay)
+    }
+
+    /// To be called when a run has caught up with the earlier ones.
+    pub fn end_replay_of_values(&mut self) {
+        self.values.end_replay();
     }
 
     /// To be called before this checkpoint is stored. The result is for [`Writer::confirm`].
@@ -314,10 +339,7 @@ impl Writer {
 
     /// Discards the chunks of all steps that are not done.
     pub fn discard_unfinished_steps(&mut self, journal: &Journal) {
-        let is_done = |name: &str| {
-            journal.get(name).is_some_and(|stored| stored.checkpoint.state == CheckpointState::Done)
-        };
-        self.discard_tries(journal, |step| !is_done(step));
+        self.discard_tries(journal, |step| !journal.is_done(step));
     }
 
     /// Discards what some steps have written since they last remembered a value.
@@ -325,7 +347,7 @@ impl Writer {
         let rounds = self.marks.iter().filter(|mark| mark.step_chunks > 0 && is_stored(mark, journal));
         let mut staying: BTreeMap<_, _> = rounds.map(|mark| (mark.step.clone(), mark.step_chunks)).collect();
         self.discard(|_, source| match staying.get_mut(&source.step) {
-            Some(count @ 1..) => {
+            Some(count @ 1..) if source.is_step => {
                 *count -= 1;
                 false
             }
@@ -434,10 +456,8 @@ impl Writer {
             marks: self.marks.len(),
             fence: claim.fence,
         };
-        let published = self.has_new_values.then(|| Published::from_iter(self.published.clone()).encode());
         self.has_new_output = false;
-        self.has_new_values = false;
-        Some(Append { claim, generation, number, page, published: published.unwrap_or_default() })
+        Some(Append { claim, generation, number, page, published: self.values.take_changes() })
     }
 
     fn unsent(&self, fence: u64) -> Page {

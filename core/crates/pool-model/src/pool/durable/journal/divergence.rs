@@ -49,6 +49,8 @@ pub(super) struct Path {
     unwaived_calls: BTreeSet<SmolStr>,
     /// See [`Marker::Unreadable`].
     unreadable: BTreeSet<SmolStr>,
+    /// See [`Marker::NewWay`].
+    new_ways: BTreeSet<SmolStr>,
 }
 
 fn name_of(number: usize) -> SmolStr {
@@ -73,9 +75,14 @@ impl Journal {
                 }
                 Some(Marker::CancelledCall(name)) => drop(self.path.cancelled_calls.insert(name)),
                 Some(Marker::Unreadable(name)) => drop(self.path.unreadable.insert(name)),
+                Some(Marker::NewWay(name)) => drop(self.path.new_ways.insert(name)),
+                // The new path may not lead there.
+                Some(Marker::Repaired(_)) => self.path.new_ways.clear(),
                 _ => {}
             }
         }
+        self.path.new_ways.retain(|name| self.checkpoints.contains_key(name));
+        self.unreached.extend(self.path.new_ways.iter().cloned());
         self.path.unwaived_calls = self.path.cancelled_calls.clone();
         self.path.open.take_if(|open| self.checkpoints.contains_key(&open.name));
         if self.has_acceptance() {
@@ -155,7 +162,11 @@ impl Journal {
                 self.unreached.remove(name);
             }
         }
-        !children.is_empty() || !abandoned.is_empty()
+        let has_losers = !children.is_empty() || !abandoned.is_empty();
+        if has_losers {
+            self.unreached.retain(|name| !self.path.new_ways.contains(name));
+        }
+        has_losers
     }
 
     /// Whether the handler gets the error of decoding this value, in place of a divergence. It does for a message that no run has got
@@ -184,6 +195,12 @@ impl Journal {
     pub fn describe_divergence(&self, action: &str) -> String {
         match self.first_unreached().or_else(|| self.replay.missing_call()) {
             Some(name) => {
+                if self.path.new_ways.contains(name) {
+                    return format!(
+                        "it {action}, but has not asked is_new for {}, which was true in an earlier run; to remove that call, replace it with assume_new",
+                        quoted(name)
+                    );
+                }
                 let hint = self.enclosing_step(name).map(|step| {
                     format!(
                         "; if that call is inside the step {}, move it out, because a replay skips a step",

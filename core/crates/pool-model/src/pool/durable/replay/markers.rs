@@ -22,6 +22,8 @@ pub enum Marker {
     CancelledCall(SmolStr),
     /// The handler has got the error of decoding this value.
     Unreadable(SmolStr),
+    /// A workflow takes the new way at this change of its code, so a replay has to ask for that.
+    NewWay(SmolStr),
 }
 
 impl Marker {
@@ -37,6 +39,7 @@ impl Marker {
             "repaired" => fields.next()?.parse().ok().map(Self::Repaired),
             "cancelled call" => fields.next().map(|name| Self::CancelledCall(name.into())),
             "unreadable" => fields.next().map(|name| Self::Unreadable(name.into())),
+            "new way" => fields.next().map(|name| Self::NewWay(name.into())),
             _ => None,
         }
     }
@@ -53,6 +56,7 @@ impl Marker {
             Self::Repaired(time) => format_smolstr!("\0repaired\0{time}"),
             Self::CancelledCall(name) => format_smolstr!("\0cancelled call\0{name}"),
             Self::Unreadable(name) => format_smolstr!("\0unreadable\0{name}"),
+            Self::NewWay(name) => format_smolstr!("\0new way\0{name}"),
         })
     }
 }

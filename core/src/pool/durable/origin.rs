@@ -1,6 +1,6 @@
 //! Finds the step from which a call of a handler comes. Several steps may run at once, so only the language can tell.
 
-use ponos_model::error::{Error, Result};
+use ponos_model::error::{Error, Result, quoted};
 use ponos_pool_model::pool::durable::replay::CallId;
 use smol_str::SmolStr;
 
@@ -56,6 +56,23 @@ impl Origin {
 }
 
 impl Job {
+    /// Refuses a checkpoint inside a step of a workflow. A replay skips the step, so it would lack this call, and diverge.
+    #[doc(hidden)]
+    pub fn check_outside_steps(&self, origin: Origin, name: &str) -> Result<()> {
+        let Origin::Step(outer) = origin else { return Ok(()) };
+        let is_outer = |(call, _): &(CallId, SmolStr)| outer == Try { fence: self.fence(), call: *call };
+        // A task that a step has started may outlive that step, and is then a branch like any other.
+        let Some((_, step)) = self.running_tries().into_iter().find(is_outer).filter(|_| self.is_workflow())
+        else {
+            return Ok(());
+        };
+        Err(Error::invalid(format!(
+            "the call {} is inside the step {}, and a replay skips a step: move the call out of that step",
+            quoted(name),
+            quoted(&step)
+        )))
+    }
+
     /// The tries that run now, each with the name of its step.
     pub(super) fn running_tries(&self) -> Vec<(CallId, SmolStr)> {
         let functions = self.run.durable.functions.lock();
@@ -65,23 +82,33 @@ impl Job {
             .collect()
     }
 
+    pub(super) fn any_running_step(&self) -> Option<SmolStr> {
+        self.run.durable.functions.lock().keys().next().cloned()
+    }
+
     /// The try that makes a call, with the name of its step; none outside of steps.
     pub(super) fn try_of(&self, origin: Origin) -> Result<Option<(CallId, SmolStr)>> {
         let mut running = self.running_tries();
         match origin {
+            Origin::Handler => return Ok(None),
             Origin::Step(Try { fence, call }) if fence == self.fence() => {
-                let ended = || {
-                    Error::conflict(
+                if let Some(own) = running.iter().position(|(id, _)| *id == call) {
+                    return Ok(Some(running.swap_remove(own)));
+                }
+                if running.is_empty() || !self.run.durable.succeeded_tries.lock().contains(&call) {
+                    return Err(Error::conflict(
                         "the try of the step that makes this call has ended: make the call before the step returns",
-                    )
-                };
-                running.into_iter().find(|(id, _)| *id == call).map(Some).ok_or_else(ended)
+                    ));
+                }
             }
-            Origin::Step(_) | Origin::Handler => Ok(None),
-            Origin::Unknown if running.len() > 1 => Err(Error::invalid(
-                "several steps run, and this call does not show which of them makes it: pass the context of the step on to its thread or task",
-            )),
-            Origin::Unknown => Ok(running.pop()),
+            // The events of a connection have the context of the step that has opened it, whoever uses it now.
+            Origin::Step(_) | Origin::Unknown => {}
         }
+        if running.len() > 1 {
+            return Err(Error::invalid(
+                "several steps run, and this call does not show which of them makes it: pass the context of the step on to its thread or task",
+            ));
+        }
+        Ok(running.pop())
     }
 }
