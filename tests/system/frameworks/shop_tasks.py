@@ -6,7 +6,7 @@ import time
 from pathlib import Path
 
 from django.contrib.auth.models import Group
-from django.db import connection
+from django.db import connection, transaction
 from django.tasks import signals, task
 
 #: The connections that tasks of this worker have used.
@@ -29,8 +29,10 @@ def nothing():
 
 @task
 def count_down(number):
-    if number > 0:
-        count_down.enqueue(number - 1)
+    if number == 2:
+        count_down.enqueue(1)
+    elif number == 1:
+        transaction.on_commit(lambda: count_down.enqueue(0))
 
 
 @task

@@ -6,8 +6,7 @@ one raises, and it keeps a callback after the rollback to a manual savepoint. Th
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 from itertools import count
@@ -50,8 +49,14 @@ class _Guard:
 
     def _roll_back(self, roll_back: Callable[[str | None], None], sid: str | None) -> None:
         roll_back(sid)
-        if sid is not None:  # without an id, Django has rolled nothing back
-            _take_hooks_after(self._connection, self._savepoints.get(sid, 0))
+        if sid is None:  # without an id, Django has rolled nothing back
+            return
+        position = self._savepoints.get(sid, 0)
+        self._connection.run_on_commit = [
+            entry
+            for entry in self._connection.run_on_commit
+            if not (isinstance(entry[1], _Hook) and entry[1].position > position)
+        ]
 
     def _commit(self, run_callbacks: Callable[[], None]) -> None:
         # Django removes each callback from this list before it calls it.
@@ -63,20 +68,10 @@ class _Guard:
             called = callbacks[: len(callbacks) - len(remaining)]
             # After the error of a hook, the caller knows that tasks are missing. The others would only wait for the same error.
             if called and not isinstance(called[-1], _Hook):
-                for hook in _hooks_in(remaining):
-                    hook()
+                for callback in callbacks[len(called) :]:
+                    if isinstance(callback, _Hook):
+                        callback()
             raise
-
-
-def _hooks_in(callbacks: list[tuple[Any, ...]]) -> list[_Hook]:
-    return [callback for _, callback, *_ in callbacks if isinstance(callback, _Hook)]
-
-
-def _take_hooks_after(connection: Any, position: int) -> list[_Hook]:
-    taken = [hook for hook in _hooks_in(connection.run_on_commit) if hook.position > position]
-    ids = set(map(id, taken))
-    connection.run_on_commit = [entry for entry in connection.run_on_commit if id(entry[1]) not in ids]
-    return taken
 
 
 def after_commit(connection: BaseDatabaseWrapper, action: Callable[[], None]) -> None:
@@ -100,15 +95,3 @@ def after_commits(action: Callable[[], None]) -> None:
         after_commit(connection, partial(committed, connection.alias))
     if not waiting:
         action()
-
-
-@contextmanager
-def as_if_committed() -> Iterator[None]:
-    """At its end, runs the hooks that the block has added to a transaction around it, such as that of a `TestCase`."""
-    start = next(_sequence)
-    try:
-        yield
-    finally:
-        for connection in atomic_connections():
-            for hook in _take_hooks_after(connection, start):
-                hook()

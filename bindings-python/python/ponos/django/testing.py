@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext, suppress
 from typing import Any, cast
 
 from asgiref.sync import async_to_sync, sync_to_async
@@ -13,7 +13,7 @@ from django.core.exceptions import ImproperlyConfigured
 
 from .. import App
 from .backend import get_app
-from .commit_hooks import as_if_committed
+from .database import atomic_connections
 from .isolation import CURE
 from .project_app import ProjectApp
 from .running import run_call
@@ -28,7 +28,8 @@ _STALL_SECONDS = 2.0
 def run_tasks(backend: str = "default") -> None:
     """Runs a worker until no task is queued or running. It does not wait for delays, retries or signals.
 
-    Functions with `@task` run in the caller's thread, so they see the rows of a `TestCase`.
+    Functions with `@task` run in the caller's thread, so they see the rows of a `TestCase`. Their callbacks of
+    `on_commit` run when they end, although a `TestCase` never commits.
 
     Errors: `ImproperlyConfigured` unless the store is `memory://` or a test database.
     """
@@ -60,8 +61,7 @@ def _in_calling_thread() -> Iterator[None]:
     loop = asyncio.get_running_loop()
 
     def run(call: Callable[[], Any]) -> Any:
-        # In a real worker, no transaction around a task holds back the tasks that it adds.
-        committing = sync_to_async(as_if_committed()(call))
+        committing = sync_to_async(_as_if_committed()(call))
         return asyncio.run_coroutine_threadsafe(committing(), loop).result()
 
     token = run_call.set(run)
@@ -69,3 +69,17 @@ def _in_calling_thread() -> Iterator[None]:
         yield
     finally:
         run_call.reset(token)
+
+
+@contextmanager
+def _as_if_committed() -> Iterator[None]:
+    """A real worker has no transaction around a task, which would hold back the tasks that it adds."""
+    starts: dict[Any, int] = {each: len(each.run_on_commit) for each in atomic_connections()}
+    try:
+        yield
+    finally:
+        # A callback may add further ones, for any database.
+        while waiting := [each for each, start in starts.items() if len(each.run_on_commit) > start]:
+            _, callback, is_robust = waiting[0].run_on_commit.pop(starts[waiting[0]])
+            with suppress(Exception) if is_robust else nullcontext():
+                callback()
