@@ -50,7 +50,7 @@ pub struct Clocks {
     pub time: u64,
     /// Whether the members have agreed on that. Otherwise it is a guess.
     pub is_set: bool,
-    /// The sender's wall clock. In a guess after a restart, it is lowered by what it was ahead of the ring's time.
+    /// The sender's wall clock. In a guess after a restart, it has the lead that the ring's time had.
     pub wall: u64,
     /// In such a guess: the ring's time is surely not before this.
     pub floor: u64,
@@ -148,8 +148,7 @@ impl Timekeeper {
 
     /// The offset of [`Clocks::wall`].
     fn own_wall(&self) -> i64 {
-        // A wall clock that was slow may have been set right since. With its old lead, that would count as time without power.
-        let lead = self.saved.map_or(0, |saved| difference(saved.now.time, saved.wall).min(0));
+        let lead = self.saved.map_or(0, |saved| difference(saved.now.time, saved.wall));
         difference(self.machine().wall, self.machine().here).saturating_add(lead)
     }
 
@@ -336,21 +335,5 @@ impl Timekeeper {
         } else if let Some(lead) = self.median_lead(members, false).filter(|lead| lead.abs() > TOLERANCE_MS) {
             self.time_offset -= lead.signum();
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_slow_wall_clock_that_is_set_right_at_a_restart_adds_no_time() {
-        const TIME: u64 = 1_000_000_000;
-        const HOUR_MS: u64 = 3_600_000;
-        let saved =
-            SavedClocks { now: Now { here: 1, time: TIME }, wall: TIME - HOUR_MS, follows_wall: false };
-        let mut keeper = Timekeeper::restored(saved, 0);
-        keeper.advance(Moment { here: 5, wall: TIME + 20_000 });
-        assert_eq!(keeper.now().time, TIME + 20_000);
     }
 }
