@@ -263,6 +263,15 @@ def test_an_import_adds_what_the_ring_lacks_and_keeps_deadlines(tmp_path):
         assert (new.store("users").get("ann"), new.multistore("carts").count("sum")) == (b"owner", 2)
 
 
+def test_an_import_refuses_to_merge_two_stores_that_differ_only_in_copies(tmp_path):
+    with ponos.sync.join_ring(ALONE) as old, ponos.sync.join_ring(f"{ALONE}&copies=1") as new:
+        old.store("users").set("ann", b"of three")
+        old.store("users", copies=1).set("ann", b"of one")
+        transfer("export", tmp_path / "file", old)
+        refused = transfer("import", tmp_path / "file", new)
+        assert refused.returncode != 0 and "more copies" in refused.stderr
+
+
 @pytest.mark.parametrize(
     ("spoil", "said"),
     [

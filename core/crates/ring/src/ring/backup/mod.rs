@@ -2,6 +2,7 @@
 
 mod file;
 
+use std::collections::BTreeSet;
 use std::io::{Read, Write};
 
 use bytes::Bytes;
@@ -91,7 +92,13 @@ impl Ring {
         let mut done = RingTransfer::default();
         let lead_ms = self.lead_over_wall_clocks()?;
         let copies = self.peer(|peer| peer.copies())?.unwrap_or_default();
+        let mut seen = BTreeSet::new();
         while let Some(keys) = reader.next()? {
+            if !keys.iter().all(|key| seen.insert(key_in_ring(key, copies))) {
+                return Err(Error::invalid(format!(
+                    "two stores of the export have one name and a key in common, and this ring would merge them: import into a ring with more copies: copies={copies}"
+                )));
+            }
             let mut imports = stream::iter(keys)
                 .map(|key| self.import_key(key, copies, lead_ms))
                 .buffer_unordered(CALLS_IN_FLIGHT);
@@ -112,9 +119,7 @@ impl Ring {
         ring_copies: usize,
         lead_ms: i64,
     ) -> Result<Imported> {
-        // As a store does, which has at most the copies of its ring.
-        let tier = u8::try_from(exported.copies).ok().filter(|tier| usize::from(*tier) < ring_copies);
-        let key = with_tier(tier.unwrap_or(0), &exported.key);
+        let key = key_in_ring(&exported, ring_copies);
         let wall_ms = || self.clock().now().ms().saturating_add_signed(-lead_ms);
         exported.values.retain(|value| value.expires.is_none_or(|deadline| deadline > wall_ms()));
         let ttl =
@@ -175,6 +180,12 @@ fn needs_owners(error: Error, tier: u8) -> Error {
         if tier == 0 { "each key".to_owned() } else { format!("each key of the stores with copies={tier}") };
     let cure = "start the members that `ponos ring status` shows as silent";
     Error::new(error.kind(), format!("an export needs most owners of {stores}: {cure}; {}", error.message()))
+}
+
+/// A store has at most the copies of its ring.
+fn key_in_ring(exported: &ExportedKey, ring_copies: usize) -> Key {
+    let tier = u8::try_from(exported.copies).ok().filter(|tier| usize::from(*tier) < ring_copies);
+    with_tier(tier.unwrap_or(0), &exported.key)
 }
 
 /// A key as the ring has it. Tier 0 is that with the copies of the ring.
