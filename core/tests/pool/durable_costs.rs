@@ -60,7 +60,8 @@ async fn ten_times_the_steps_children_or_calls_cost_at_most_fifteen_times_the_tr
         pool.work_with(Handlers::new().on("parent", parent), full()).await?,
         pool.work_with(Handlers::new().on("child", child), full()).await?,
     ];
-    // The first calls load the scripts.
+    // The first calls load the scripts, and a hundred calls later the client sends them again as a library.
+    pool.enqueue("parent", "steps 200").await?.result().await?;
     pool.enqueue("parent", "calls 1").await?.result().await?;
     let suspended = TaskOptions::default().time_limit(Duration::from_secs(3_600));
     for options in [TaskOptions::default(), suspended] {
