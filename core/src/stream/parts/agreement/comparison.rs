@@ -70,6 +70,11 @@ impl Controls {
         self.generation > self.birth
     }
 
+    /// Whether it may have lost writes that a part of this generation has kept.
+    const fn may_be_older_than(&self, generation: u64) -> bool {
+        self.generation > generation + SAME_MOMENT_MS
+    }
+
     fn control(&self, group: &str) -> Option<&Control> {
         self.groups.get(group).map(|group| group.control())
     }
@@ -92,6 +97,9 @@ impl Comparison {
         for name in self.group_names() {
             corrections.extend(self.of_presence(name, joined == Some(name)));
             corrections.extend(self.of_control(name));
+            if joined == Some(name) {
+                corrections.extend(self.of_earlier_group(name));
+            }
         }
         corrections
     }
@@ -192,8 +200,10 @@ impl Comparison {
         let is_much_younger = |part: &Controls| part.birth > oldest.birth + SAME_MOMENT_MS;
         let was_lost = |part: &Controls| is_much_younger(part) || (is_new(part) && part.birth > oldest.birth);
         let holders_safe_since = holders.iter().map(|(_, part)| part.generation).min().unwrap_or(0);
-        let may_be_older = |part: &Controls| part.generation > holders_safe_since + SAME_MOMENT_MS;
-        let votes_against = others.iter().filter(|(_, part)| !was_lost(part) && !may_be_older(part)).count();
+        let votes_against = others
+            .iter()
+            .filter(|(_, part)| !was_lost(part) && !part.may_be_older_than(holders_safe_since))
+            .count();
         let mut members = holders.iter().flat_map(|(_, part)| part.groups[name].members().values());
         let is_left_over = votes_against > holders.len() + self.silent_count()
             && !members.any(|member| member.is_alive(self.now));
@@ -218,7 +228,7 @@ impl Comparison {
             .into_iter()
             .filter(|part| !part.has_none)
             .map(|part| (part.index, Edit::Pause(part.agreed)));
-        let settings = self.outvoted(|part| Some(&part.control(name)?.settings));
+        let settings = self.outvoted(|part| self.vote_on_settings(part, name));
         let settings = settings.into_iter().filter_map(|part| {
             let own = self.parts[part.index].as_ref()?.control(name)?;
             let mut controls = self.existing().filter_map(|(_, other)| other.control(name));
@@ -231,6 +241,44 @@ impl Comparison {
         };
         pauses.chain(settings).map(correction).collect()
     }
+
+    /// A part has no vote if it may have lost an edit that another part remembers.
+    fn vote_on_settings<'a>(&self, part: &'a Controls, name: &str) -> Option<&'a String> {
+        let own = part.control(name)?;
+        let mut others = self.existing().filter_map(|(_, other)| other.control(name));
+        let is_outdated = part.may_have_lost_writes()
+            && others.any(|other| has_replaced(other, own) && !has_replaced(own, other));
+        (!is_outdated).then_some(&own.settings)
+    }
+
+    /// Deletes a group with other topics or another order than most parts have, in a part that may have lost its deletion.
+    /// That part then lacks the group, and gets a copy.
+    fn of_earlier_group(&self, name: &str) -> Vec<Correction<Change>> {
+        let identity = |part: &Controls| {
+            let settings = Settings::read(&part.control(name)?.settings)?;
+            Some(Settings { topics: settings.topics, order: settings.order, ..Settings::default() }.write())
+        };
+        let is_earlier = |outvoted: &Outvoted<String>| {
+            let Some(part) = self.parts[outvoted.index].as_ref().filter(|_| !outvoted.has_none) else {
+                return false;
+            };
+            let mut holders =
+                self.existing().filter(|(_, other)| identity(other).as_ref() == Some(&outvoted.agreed));
+            holders.any(|(_, holder)| part.may_be_older_than(holder.generation))
+        };
+        let delete = |outvoted: Outvoted<String>| Correction {
+            index: outvoted.index,
+            change: Change::DeleteGroup(name.to_owned()),
+            is_certain: false,
+        };
+        self.outvoted(identity).into_iter().filter(is_earlier).map(delete).collect()
+    }
+}
+
+/// Whether edits have replaced each setting of `earlier` that `later` does not have.
+fn has_replaced(later: &Control, earlier: &Control) -> bool {
+    let is_known = |line: &str| later.settings.lines().chain(later.former.lines()).any(|known| known == line);
+    later.settings != earlier.settings && earlier.settings.lines().all(is_known)
 }
 
 /// `None` if no edit can give a group the settings of `model`.
