@@ -14,7 +14,14 @@ pub(crate) async fn task(pool: &Pool, id: &str) -> Result<Task> {
     let mut filter = TaskFilter::default();
     filter.id = Some(id.to_owned());
     // A scan can miss a task that changes its state meanwhile, or find it twice.
-    let mut found = pool.find(&filter, 5).await?.tasks;
+    let mut found = match pool.find(&filter, 5).await {
+        // A search needs all parts, and a full id only its own.
+        Err(outage) if matches!(outage.kind(), ErrorKind::Timeout | ErrorKind::Unavailable) => {
+            let Ok(task) = pool.task(id.trim()) else { return Err(outage) };
+            return if task.info().await.is_ok() { Ok(task) } else { Err(outage) };
+        }
+        found => found?.tasks,
+    };
     if found.is_empty() {
         // A pasted id may have brought a space along.
         filter.id = Some(id.trim().to_owned());

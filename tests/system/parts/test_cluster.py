@@ -42,3 +42,13 @@ def test_nothing_acknowledged_is_lost_or_doubled(tmp_path):
         wait_for_progress(30)
         ledger.check(url, running)
         assert len(new.slots_in_use(POOL_PART_KEYS)) == 2
+
+
+def test_the_command_reaches_a_task_by_its_id_while_another_part_is_down(tmp_path):
+    with ExitStack() as endings:
+        cluster = Cluster(tmp_path, endings)
+        with ponos.sync.open(cluster.url, timeout=60) as client:
+            pool = client.pool("jobs", parts=PART_COUNT)
+            ids = [pool.enqueue("mail", b"", tenant=f"tenant {number}").id for number in range(PART_COUNT)]
+        cluster.primaries[1].kill()
+        assert any(ponos_command("task", "jobs", id, "--url", cluster.url).returncode == 0 for id in ids)
