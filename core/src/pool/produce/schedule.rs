@@ -194,6 +194,31 @@ impl ScheduleInfo {
 }
 
 impl Shared {
+    /// Sets the schedules again that this program has declared, and the engine lacks.
+    #[boxed]
+    pub(crate) async fn restore_schedules(&self) -> Result<()> {
+        for (mut schedule, version) in self.declared_schedules.all() {
+            let key = keys::of_tenant(keys::SCHEDULES, &schedule.name, &schedule.template.spec.tenant);
+            if self.get(&[key]).await?.pop().flatten().is_some() {
+                continue;
+            }
+            let now = self.engine.now();
+            let rules = zones::zone(&schedule.zone, now)?.with_lead(self.engine.clock_lead(0));
+            schedule.plan(schedule.rule.next(now, &rules), &rules);
+            match self.apply(Command::Declare(schedule.declare(version))).await {
+                // A newer program has been quicker.
+                Err(error) if error.kind() == ErrorKind::Conflict => continue,
+                declared => declared.map(drop)?,
+            }
+            tracing::warn!(
+                pool = self.id.name,
+                schedule = schedule.name,
+                "a schedule of this program was gone, and is set again"
+            );
+        }
+        Ok(())
+    }
+
     /// Describes schedules with what has become of their last tasks since their last ticks.
     async fn schedule_infos(
         &self,
@@ -314,7 +339,11 @@ impl Pool {
                 Some(parted) => &parted.part_for_schedule(&schedule.name, task).await?,
                 None => self,
             };
+            let key = declare.key.clone();
             let declared = part.shared.apply(Command::Declare(declare)).await;
+            if declared.is_ok() {
+                part.shared.declared_schedules.note(key, schedule.clone(), version);
+            }
             declared.map(drop).map_err(|error| match error.kind() {
                 ErrorKind::Conflict => {
                     Error::conflict(format!("the schedule {:?} has a newer version than {version}, and stays as it is: to change it, declare it with a higher one", schedule.name))
@@ -334,7 +363,10 @@ impl Pool {
             let _pass = self.shared.enter()?;
             check_name("name", name)?;
             let part = self.part_with(keys::SCHEDULES, name).await?;
-            let remove = |key: keys::Key| part.shared.apply(Command::Unschedule(key.into()));
+            let remove = |key: keys::Key| {
+                part.shared.declared_schedules.forget(&key);
+                part.shared.apply(Command::Unschedule(key.into()))
+            };
             part.with_key(keys::SCHEDULES, name, remove).await.map(drop).map_err(missing)
         };
         removed.await.map_err(|error| error.at("pool.unschedule", self.name()))

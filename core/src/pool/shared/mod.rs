@@ -1,6 +1,7 @@
 //! What all handles of one pool in one client share, and how they send commands.
 
 pub(super) mod checkpoints;
+mod declared;
 pub(super) mod failures;
 pub(super) mod filter;
 mod limits;
@@ -35,6 +36,7 @@ use ponos_pool_model::pool::wire::Wire;
 use ponos_pool_model::pool::{NEVER, keys};
 use smol_str::SmolStr;
 
+use self::declared::DeclaredSchedules;
 use self::meters::PoolMeters;
 use self::parents::Parents;
 use self::role::Role;
@@ -67,6 +69,7 @@ pub(crate) struct Shared {
     pub(super) quarantine: Quarantine,
     pub(super) warnings: WarnOnce,
     pub(super) role: Role,
+    pub(super) declared_schedules: DeclaredSchedules,
 }
 
 impl std::fmt::Debug for Shared {
@@ -130,6 +133,7 @@ impl Shared {
             quarantine,
             warnings,
             role: Role::Single,
+            declared_schedules: DeclaredSchedules::default(),
         }
     }
 

@@ -61,12 +61,14 @@ impl Runner {
         Ok(())
     }
 
-    /// Stores the options that hold for the whole pool, once, and before its first task can end.
+    /// Stores the options that hold for the whole pool, before its first task can end.
     async fn declare_options(&self) -> Result<()> {
-        if self.state.lock().has_declared {
-            return Ok(());
-        }
         let shared = &self.pool.shared;
+        // Its membership may have gone with all data of the pool. What is still there stays: a newer program may have changed it.
+        if self.state.lock().has_declared {
+            self.handlers.restore_on_dead(shared).await?;
+            return shared.restore_schedules().await;
+        }
         self.handlers.declare_on_dead(shared).await?;
         if let Some(bytes) = self.options.keep_record_bytes {
             shared

@@ -3,6 +3,7 @@
 use futures_util::future::try_join_all;
 use ponos_model::error::Result;
 use ponos_pool_model::pool::command::Command;
+use ponos_pool_model::pool::keys;
 
 use crate::pool::shared::Shared;
 use crate::pool::worker::Handlers;
@@ -17,5 +18,18 @@ impl Handlers {
             }
         }
         try_join_all(calls).await.map(drop)
+    }
+
+    /// As [`Handlers::declare_on_dead`], for the kinds that have no stored follower.
+    pub(in crate::pool::worker) async fn restore_on_dead(&self, shared: &Shared) -> Result<()> {
+        for (kind, options) in &self.defaults {
+            let Some(follower) = options.on_dead.as_ref().filter(|follower| !follower.is_empty()) else {
+                continue;
+            };
+            if shared.get(&[keys::on_dead(kind)]).await?.pop().flatten().is_none() {
+                shared.apply(Command::OnDead((kind.into(), follower.into()))).await?;
+            }
+        }
+        Ok(())
     }
 }
