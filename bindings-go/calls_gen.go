@@ -3191,7 +3191,7 @@ func (j *Job[T]) Remember(ctx context.Context, name string, result T) error {
 	if err != nil {
 		return err
 	}
-	return tell(ctx, j.handle, "job.remember", name, encoded)
+	return tell(ctx, j.handle, "job.remember", name, originOf(ctx), encoded)
 }
 
 // Receive waits for the next message to a resident, and returns whether there is one. If not, the resident ends here,
@@ -3439,7 +3439,7 @@ func (j *Job[T]) Publish(ctx context.Context, name string, value T) error {
 	if err != nil {
 		return err
 	}
-	return tell(ctx, j.handle, "job.publish", name, encoded)
+	return tell(ctx, j.handle, "job.publish", name, originOf(ctx), encoded)
 }
 
 // Spend takes an estimate from a budget of the pool, and returns a receipt for Settle. Call it just before the request

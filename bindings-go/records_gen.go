@@ -9,7 +9,7 @@ import (
 )
 
 // schema names the description that this package is made of.
-var schema = "f6ba9301524bad76"
+var schema = "94b1ecf871b08a6e"
 
 // AttemptOutcome says: how an attempt has ended.
 type AttemptOutcome string

@@ -2913,8 +2913,9 @@ fn job_enqueue(on: &Object, args: &mut Args) -> Result<Begun> {
 fn job_remember(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
+    let origin = args.take("the origin")?;
     let result = args.take("the result")?;
-    Ok(waits(on.remember(name, result)))
+    Ok(waits(on.remember(name, origin, result)))
 }
 
 fn job_receive(on: &Object, _: &mut Args) -> Result<Begun> {
@@ -3154,8 +3155,9 @@ fn job_output(on: &Object, args: &mut Args) -> Result<Begun> {
 fn job_publish(on: &Object, args: &mut Args) -> Result<Begun> {
     let on: api::Job = target(on)?;
     let name = args.take("the name")?;
+    let origin = args.take("the origin")?;
     let value = args.take("the value")?;
-    Ok(waits(on.publish(name, value)))
+    Ok(waits(on.publish(name, origin, value)))
 }
 
 fn job_spend(on: &Object, args: &mut Args) -> Result<Begun> {

@@ -235,3 +235,27 @@ test(
     assert.deepEqual(texts, ["a", "b"]);
   },
 );
+
+test("a try that has timed out neither publishes nor remembers", LIMIT, async (context) => {
+  const { work, add } = await opened(context);
+  const retried = gate();
+  let late;
+  const handler = async (job) => {
+    const write = (text) => Promise.allSettled([job.publish("status", text), job.remember("row", text)]);
+    const pay = () => {
+      if (late) return write("paid").then(() => null);
+      late = retried.opened.then(() => write("declined"));
+      return late;
+    };
+    await job.once("pay", pay, { timeoutMs: 1_000, retries: 20, retryAfterMs: 1 });
+    retried.open();
+    return await job.once("read", async () => [
+      (await late).map((end) => end.reason?.kind),
+      job.recall("row"),
+    ]);
+  };
+  await work(handler, { defaults: { a: { workflow: true } } });
+  const [task] = await add([0]);
+  assert.deepEqual(await task.result(), [["conflict", "conflict"], "paid"]);
+  assert.equal(await task.published("status"), "paid");
+});

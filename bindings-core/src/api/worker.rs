@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ponos::border::{Condition, quoted};
+use ponos::border::{Condition, Origin, quoted};
 use ponos::pool::Done;
 use ponos::stream::CancelLevel;
 use ponos::{Error, ErrorKind, Result};
@@ -213,8 +213,10 @@ impl Job {
     /// *Errors*: as `progress`. *Consistency*: it is kept until the task is done. If the worker dies before this returns, the part may run
     /// again. *Cost*: one round trip, which concurrent calls share.
     #[cfg_attr(apigen, basis_of = "once")]
-    pub async fn remember(self, name: String, result: Value) -> Result<()> {
-        self.0.job()?.remember(&name, result).await
+    pub async fn remember(self, name: String, origin: Origin, result: Value) -> Result<()> {
+        let job = self.0.job()?;
+        job.check_try_may_remember(origin).map_err(|error| error.at("job.remember", job.kind()))?;
+        job.remember(&name, result).await
     }
 }
 

@@ -70,8 +70,10 @@ impl Job {
     /// is kept. A replay does not set it back.
     ///
     /// *Errors*: `Limited` if all values and their names have over 64 KiB. *Cost*: one round trip, which sends all values of the task.
-    pub async fn publish(self, name: String, value: Value) -> Result<()> {
-        self.0.job()?.publish(&name, value).await
+    pub async fn publish(self, name: String, origin: Origin, value: Value) -> Result<()> {
+        let job = self.0.job()?;
+        job.check_try_counts(origin).map_err(|error| error.at("job.publish", job.kind()))?;
+        job.publish(&name, value).await
     }
 
     /// Takes an estimate from a budget of the pool, and returns a receipt for `settle`. Call it just before the request that it pays for; in

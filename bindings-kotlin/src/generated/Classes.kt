@@ -7630,7 +7630,7 @@ public class PonosJob<T : Any> internal constructor(
         name: String,
         result: T,
     ) {
-        handle.call("job.remember", name, codec.writeResult(result))
+        handle.call("job.remember", name, currentOrigin(), codec.writeResult(result))
     }
 
     /**
@@ -8565,7 +8565,7 @@ public class PonosJob<T : Any> internal constructor(
         name: String,
         value: T,
     ) {
-        handle.call("job.publish", name, codec.write(value))
+        handle.call("job.publish", name, currentOrigin(), codec.write(value))
     }
 
     /**

@@ -1,7 +1,7 @@
 // @generated from bindings-core/src/layout.rs by `make generate`: the numbers of what crosses the border.
 
 /** Names the description that this package is made of. */
-export const SCHEMA = "f6ba9301524bad76";
+export const SCHEMA = "94b1ecf871b08a6e";
 
 // What the byte in front of a value says that it is.
 export const BYTES = 6;

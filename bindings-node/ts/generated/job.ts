@@ -223,7 +223,7 @@ export class Job<T> extends Held<T> {
    */
   remember(name: string, result: T, options?: CallOptions): Promise<void> {
     return unlessSuspended<void>(this[NATIVE], async () => {
-      await call(this[NATIVE], "job.remember", [name, this[VALUES].encode(result)], options);
+      await call(this[NATIVE], "job.remember", [name, currentOrigin(), this[VALUES].encode(result)], options);
     });
   }
 
@@ -511,7 +511,7 @@ export class Job<T> extends Held<T> {
    */
   publish(name: string, value: T, options?: CallOptions): Promise<void> {
     return unlessSuspended<void>(this[NATIVE], async () => {
-      await call(this[NATIVE], "job.publish", [name, this[VALUES].encode(value)], options);
+      await call(this[NATIVE], "job.publish", [name, currentOrigin(), this[VALUES].encode(value)], options);
     });
   }
 

@@ -5899,7 +5899,7 @@ class Job(Held[V]):
         again.
         Cost: one round trip, which concurrent calls share.
         """
-        await do(self._ask, "job.remember", name, self._encode(result))
+        await do(self._ask, "job.remember", name, current_origin(), self._encode(result))
 
     async def receive(self) -> bool:
         """Waits for the next message to a resident, and returns whether there is one. If not, the resident ends here,
@@ -6465,7 +6465,7 @@ class Job(Held[V]):
         Errors: `LimitedError` if all values and their names have over 64 KiB.
         Cost: one round trip, which sends all values of the task.
         """
-        await do(self._ask, "job.publish", name, encode_any(self._codec, value))
+        await do(self._ask, "job.publish", name, current_origin(), encode_any(self._codec, value))
 
     async def spend(self, budget: str, estimate: int) -> str:
         """Takes an estimate from a budget of the pool, and returns a receipt for `settle`. Call it just before the

@@ -153,7 +153,7 @@ def _once(
         result = run()
         if not isawaitable(result):
             return result
-        job._ask("job.remember", marker, b"")
+        job._ask("job.remember", marker, "", b"")
         if isinstance(result, _Answered):
             return result._answer
         unfinished.append(result)

@@ -18,7 +18,7 @@ V = TypeVar("V")
 N = TypeVar("N", int, float)
 
 #: Names the description that this package is made of.
-SCHEMA = "f6ba9301524bad76"
+SCHEMA = "94b1ecf871b08a6e"
 
 
 class Announcement(Data, Generic[V]):

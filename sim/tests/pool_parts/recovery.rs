@@ -3,9 +3,12 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
-use ponos::pool::{Budget, Limit, PoolOptions, TaskOptions, Whose};
-use ponos::stream::{PublishOptions, ReaderOptions, SinkOptions, Start};
-use ponos::{MetricsOptions, Sink, Stream, StreamOptions, Ttl};
+use ponos::pool::{
+    Budget, Handlers, Job, Limit, PoolOptions, ScheduleOptions, TaskOptions, When, Whose, WorkOptions,
+};
+use ponos::stream::{GroupOptions, PublishOptions, ReaderOptions, SinkOptions, Start};
+use ponos::{Error, MetricsOptions, Sink, Stream, StreamOptions, Ttl};
+use ponos_model::parts::index_of;
 use ponos_sim::fault::{Cause, Failover, Fault};
 use ponos_sim::run::stage_on;
 use ponos_sim::topology::Topology::Cluster;
@@ -291,6 +294,94 @@ fn a_snapshot_of_half_of_the_parts_brings_back_no_shorter_retention_and_no_remov
         sleep_until(began + ms(150_000)).await;
         assert_eq!(stream.info().await.unwrap().unwrap().len, 11 * KEY_COUNT as u64);
         assert!(pool.limits().await.unwrap().is_empty());
+    });
+}
+
+#[test]
+fn a_snapshot_of_half_of_the_parts_undoes_no_edit_of_a_group() {
+    stage_on(Cluster, 1, 2, &OLD_SNAPSHOT, async |net| {
+        let began = Instant::now();
+        let shop = connect(&net, 0).await.scope("shop");
+        let stream = shop.stream_with("events", StreamOptions::default().parts(2)).await.unwrap();
+        stream.sink_with("g", SinkOptions::default().max_deliver(1)).await.unwrap().close().await.unwrap();
+        sleep_until(began + ms(20_000)).await;
+        let mut edit = GroupOptions::default();
+        edit.max_deliver = Some(50);
+        stream.edit_group("g", edit).await.unwrap();
+
+        sleep_until(began + ms(70_000)).await;
+        let sink = stream.sink("g").await.unwrap();
+        publish_to_all(&stream, "new").await;
+        let mut second_deliveries = 0;
+        while let Ok(item) = timeout(ms(15_000), sink.next()).await {
+            let item = item.unwrap().unwrap();
+            let Some(event) = item.event() else { continue };
+            if event.count() == 1 {
+                event.nack().await.unwrap();
+            } else {
+                second_deliveries += 1;
+                event.ack().await.unwrap();
+            }
+        }
+        assert_eq!(second_deliveries, KEY_COUNT);
+    });
+}
+
+#[test]
+fn a_snapshot_does_not_bring_back_the_topics_of_an_earlier_group() {
+    stage_on(Cluster, 1, 1, &OLD_SNAPSHOT, async |net| {
+        let began = Instant::now();
+        let client = connect(&net, 0).await;
+        let stream = client.stream_with("events", StreamOptions::default().parts(PART_COUNT)).await.unwrap();
+        stream.sink_with("g", SinkOptions::default().topics(["old"])).await.unwrap().close().await.unwrap();
+        sleep_until(began + ms(20_000)).await;
+        stream.delete_group("g").await.unwrap();
+        let sink = stream.sink_with("g", SinkOptions::default().topics(["old", "new"])).await.unwrap();
+        sleep_until(began + ms(70_000)).await;
+        publish_to_all(&stream, "new").await;
+        assert_eq!(count_topics(&sink).await, [0, KEY_COUNT]);
+    });
+}
+
+#[test]
+fn a_worker_sets_the_declared_schedules_again_that_the_server_has_lost() {
+    for parts in [1, PART_COUNT] {
+        stage_on(Cluster, 1, 1, &[(20_000, Fault::Flush)], async |net| {
+            let options = PoolOptions::default().parts(parts);
+            let pool = connect(&net, 0).await.scope("shop").pool_with("jobs", options).await.unwrap();
+            let names: Vec<_> = (0..12).map(|number| format!("{number:02}")).collect();
+            for name in names.iter().map(String::as_str).chain(["removed"]) {
+                let declared = ScheduleOptions::default().declared_by("app");
+                pool.schedule(name, When::Every(ms(5_000)), "plain", "", declared).await.unwrap();
+            }
+            pool.unschedule("removed").await.unwrap();
+            let _worker = Runs::default().work(&pool, 0, 10).await;
+            sleep(ms(60_000)).await;
+            let schedules = pool.schedules().await.unwrap();
+            assert_eq!(schedules.iter().map(|schedule| schedule.name.clone()).collect::<Vec<_>>(), names);
+            assert!(schedules.iter().all(|schedule| !schedule.runs.is_empty()));
+        });
+    }
+}
+
+#[test]
+fn tasks_that_wait_for_the_part_with_the_budgets_leave_the_worker_to_others() {
+    stage_on(Cluster, 1, 1, &[(10_000, outage("shop", Cause::Stop, 200_000))], async |net| {
+        let began = Instant::now();
+        let options = PoolOptions::default().parts(2);
+        let pool = connect(&net, 0).await.scope("shop").pool_with("jobs", options).await.unwrap();
+        pool.limit_budget("tokens", Budget::new(1_000_000, ms(60_000))).await.unwrap();
+        let spends = async |job: Job| job.spend("tokens", 1).await.map(drop);
+        let handlers = Handlers::new().on("spends", spends).on("plain", async |_: Job| Ok::<_, Error>(()));
+        let _worker = pool.work_with(handlers, WorkOptions::default().concurrency(4)).await.unwrap();
+        sleep_until(began + ms(20_000)).await;
+        let tenant =
+            (0..99).map(|number| format!("tenant-{number}")).find(|name| index_of(name.as_bytes(), 2) == 1);
+        let living = pool.for_tenant(&tenant.unwrap());
+        for _ in 0..200 {
+            living.enqueue("spends", "").await.unwrap();
+        }
+        living.enqueue("plain", "").await.unwrap().result_within(ms(40_000)).await.unwrap();
     });
 }
 

@@ -5846,7 +5846,7 @@ class Job(Held[V]):
         again.
         Cost: one round trip, which concurrent calls share.
         """
-        do(self._ask, "job.remember", name, self._encode(result))
+        do(self._ask, "job.remember", name, current_origin(), self._encode(result))
 
     def receive(self) -> bool:
         """Waits for the next message to a resident, and returns whether there is one. If not, the resident ends here,
@@ -6412,7 +6412,7 @@ class Job(Held[V]):
         Errors: `LimitedError` if all values and their names have over 64 KiB.
         Cost: one round trip, which sends all values of the task.
         """
-        do(self._ask, "job.publish", name, encode_any(self._codec, value))
+        do(self._ask, "job.publish", name, current_origin(), encode_any(self._codec, value))
 
     def spend(self, budget: str, estimate: int) -> str:
         """Takes an estimate from a budget of the pool, and returns a receipt for `settle`. Call it just before the

@@ -73,6 +73,33 @@ impl Job {
         )))
     }
 
+    /// Refuses a write of a try that has failed or timed out. It would replace what the retry, or later code, has written.
+    #[doc(hidden)]
+    pub fn check_try_counts(&self, origin: Origin) -> Result<()> {
+        let Origin::Step(Try { fence, call }) = origin else { return Ok(()) };
+        let is_running = self.running_tries().iter().any(|(id, _)| *id == call);
+        if fence != self.fence() || is_running || self.run.durable.succeeded_tries.lock().contains(&call) {
+            return Ok(());
+        }
+        Err(ended_try())
+    }
+
+    /// As [`Job::check_try_counts`], for `remember`. Outside of workflows that stores its value, as in earlier releases.
+    #[doc(hidden)]
+    pub fn check_try_may_remember(&self, origin: Origin) -> Result<()> {
+        let checked = self.check_try_counts(origin);
+        if checked.is_ok() || self.is_workflow() {
+            return checked;
+        }
+        if self.runner.pool.shared.warnings.is_first("late remember", self.kind()) {
+            tracing::warn!(
+                kind = self.kind(),
+                "a try of a step that has failed or timed out still calls remember: stop its work, or declare a workflow"
+            );
+        }
+        Ok(())
+    }
+
     /// The tries that run now, each with the name of its step.
     pub(super) fn running_tries(&self) -> Vec<(CallId, SmolStr)> {
         let functions = self.run.durable.functions.lock();
@@ -95,10 +122,9 @@ impl Job {
                 if let Some(own) = running.iter().position(|(id, _)| *id == call) {
                     return Ok(Some(running.swap_remove(own)));
                 }
-                if running.is_empty() || !self.run.durable.succeeded_tries.lock().contains(&call) {
-                    return Err(Error::conflict(
-                        "the try of the step that makes this call has ended: make the call before the step returns",
-                    ));
+                self.check_try_counts(origin)?;
+                if running.is_empty() {
+                    return Err(ended_try());
                 }
             }
             // The events of a connection have the context of the step that has opened it, whoever uses it now.
@@ -111,4 +137,10 @@ impl Job {
         }
         Ok(running.pop())
     }
+}
+
+fn ended_try() -> Error {
+    Error::conflict(
+        "the try of the step that makes this call has ended: make the call before the step returns",
+    )
 }

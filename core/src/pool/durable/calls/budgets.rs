@@ -40,6 +40,9 @@ const MAX_OPEN_RECEIPTS: usize = 10_000;
 /// A provider may send `Retry-After: 0`, and a hold uses no retry. Without a pause, its tasks would call in a busy loop.
 const MIN_HOLD: Duration = Duration::from_millis(250);
 
+/// How long a kind is held when the part with the budgets has not answered. It is longer than the wait for that answer.
+const OUTAGE_HOLD: Duration = Duration::from_secs(15);
+
 /// A spend that its budget has counted.
 struct Granted<'a> {
     slot: u64,
@@ -314,6 +317,7 @@ impl Job {
             Ok(_) => Err(Error::internal("the engine has not answered the spend")),
             // A handler would take this for a failure of its own work.
             Err(error) if error.is_outage() => {
+                self.hold_kind_during_outage().await;
                 self.run.stop_call(&Outcome::Postponed(time::whole_ms(MIN_ASK_INTERVAL)), false);
                 Err(crate::pool::durable::suspension::suspended())
             }
@@ -322,6 +326,20 @@ impl Job {
                 quoted(budget)
             ))),
             Err(error) => Err(error),
+        }
+    }
+
+    /// Otherwise each task of the kind would wait for the first part in turn, and they would fill the workers of the other parts.
+    async fn hold_kind_during_outage(&self) {
+        if self.runner.index > 0 {
+            let until = self.engine_time() + time::whole_ms(OUTAGE_HOLD);
+            let limit = keys::kind_limit(self.kind()).into();
+            self.store_holds(vec![DueHold {
+                part: self.runner.index as u32,
+                limit,
+                hold: TimedHold::until(until),
+            }])
+            .await;
         }
     }
 
