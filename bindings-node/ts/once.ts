@@ -13,7 +13,7 @@ import type { Content } from "./packed.js";
 import { call, read } from "./queue.js";
 import { restoreError, storeError } from "./stored_error.js";
 import { isSuspension } from "./suspension.js";
-import { readStored } from "./unreadable.js";
+import { catcherOf, readStored } from "./unreadable.js";
 
 /** A longer timer of Node fires at once. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
@@ -86,6 +86,7 @@ export async function runOnce<R>(
     while (true) {
       const tryName = tryOf(
         job,
+        name,
         await call<Start>(job, "job.once", [name, currentOrigin(), retries, [timeoutMs]]),
       );
       if (tryName === undefined) break;
@@ -99,7 +100,7 @@ export async function runOnce<R>(
           name,
           outcome,
           described(failure),
-          storeError(failure),
+          storeError(failure, job),
         ]);
         if (next === "raise") throw error;
         continue;
@@ -132,18 +133,19 @@ async function judged(
 /** The run in which the function has failed gets a copy too, so that all runs see the same. */
 function addCause(job: Handle, name: string, error: unknown): void {
   if (!(error instanceof PonosError) || error.kind !== "conflict") return;
-  const value = restoreError(read(job, "job.stored_error", [name]), () => undefined);
+  const value = restoreError(read(job, "job.stored_error", [name]), () => undefined, catcherOf(job, name));
   if (value !== undefined)
     Object.defineProperty(error, "cause", { value, writable: true, configurable: true });
 }
 
 /** The name of the try, if the function has to run. Throws the error that an earlier run has gone past. */
-function tryOf(job: Handle, start: Start): string | undefined {
+function tryOf(job: Handle, name: string, start: Start): string | undefined {
   if (start[0] !== "raise") return start[1];
   const [, json, conflict] = start;
   throw restoreError(
     json,
     () => new PonosError(["conflict", conflict, "job.once", read(job, "job.kind"), false]),
+    catcherOf(job, name),
   );
 }
 

@@ -2,7 +2,7 @@
 
 import { isDate, isNativeError } from "node:util/types";
 import { isPlain } from "./changes.js";
-import { classesOf, instanceOf } from "./error_classes.js";
+import { type Catcher, classOf, instanceOf, type StoredClass } from "./error_classes.js";
 
 /** How many objects deep fields are kept, how many of one object or list, and how many objects below one field of the error. */
 const MAX_DEPTH = 16;
@@ -29,12 +29,11 @@ type Stored =
   | Stored[]
   | { kind: "undefined" }
   | { kind: "bigint" | "number" | "date"; digits: string }
-  | { kind: "object"; classes: string[]; fields: Fields; lookup?: Lookup }
+  | ({ kind: "object"; fields: Fields; lookup?: Lookup } & StoredClass)
   | StoredError;
 
-interface StoredError {
+interface StoredError extends StoredClass {
   kind: "error";
-  classes: string[];
   name: string;
   text: string;
   fields: Fields;
@@ -42,19 +41,19 @@ interface StoredError {
 }
 
 /** @internal It never throws. */
-export function storeError(thrown: unknown): string | undefined {
+export function storeError(thrown: unknown, run?: object): string | undefined {
   try {
-    return JSON.stringify({ node: new Snapshot().of(thrown, MAX_DEPTH) });
+    return JSON.stringify({ node: new Snapshot(run).of(thrown, MAX_DEPTH) });
   } catch {
     return undefined;
   }
 }
 
 /** @internal The copy, or `fallback` if another language has stored the error. */
-export function restoreError(json: string, fallback: () => Error | undefined): unknown {
+export function restoreError(json: string, fallback: () => Error | undefined, catcher?: Catcher): unknown {
   try {
     const { node } = JSON.parse(json);
-    return node === undefined ? fallback() : restore(node);
+    return node === undefined ? fallback() : restore(node, catcher);
   } catch {
     return fallback();
   }
@@ -66,6 +65,11 @@ class Snapshot {
   #objects = 0;
   /** The objects around the current one. */
   readonly #path = new Set<object>();
+  readonly #run: object | undefined;
+
+  constructor(run: object | undefined) {
+    this.#run = run;
+  }
 
   /** `maxDepth` is counted from the thrown value. */
   of(value: unknown, maxDepth: number): Stored {
@@ -92,7 +96,7 @@ class Snapshot {
     if (isNativeError(value) || value instanceof Error) return this.#error(value, maxDepth);
     const isThrown = this.#path.size === 1;
     // A nested object gets no class: its methods would need what is left out.
-    const classes = isThrown ? classesOf(value) : [];
+    const classes = isThrown ? classOf(value, this.#run).classes : [];
     const within = isThrown || isPlain(value) ? maxDepth : MAX_INSTANCE_DEPTH;
     return { kind: "object", classes, fields: this.#fields(value, namesOf(value), within) };
   }
@@ -108,7 +112,7 @@ class Snapshot {
     const fields = this.#fields(error, names, maxDepth);
     return {
       kind: "error",
-      classes: classesOf(error),
+      ...classOf(error, this.#run),
       name: cut(error.name),
       text: cut(error.message),
       fields,
@@ -160,9 +164,9 @@ function namesOf(object: object): string[] {
   return names.filter((name) => !name.startsWith("_"));
 }
 
-function restore(stored: Stored): unknown {
+function restore(stored: Stored, catcher?: Catcher): unknown {
   if (stored === null || typeof stored !== "object") return stored;
-  if (Array.isArray(stored)) return stored.map(restore);
+  if (Array.isArray(stored)) return stored.map((each) => restore(each, catcher));
   switch (stored.kind) {
     case "undefined":
       return undefined;
@@ -174,9 +178,9 @@ function restore(stored: Stored): unknown {
       return new Date(Number(stored.digits));
     case "object":
       if (stored.lookup !== undefined) return headersOf(stored.fields, stored.lookup);
-      return fill(instanceOf(stored.classes, {}), stored.fields);
+      return fill(instanceOf(stored, {}, catcher), stored.fields, catcher);
     case "error":
-      return errorOf(stored);
+      return errorOf(stored, catcher);
   }
 }
 
@@ -190,16 +194,17 @@ function headersOf(fields: Fields, lookup: Lookup): object {
   return headers;
 }
 
-function errorOf({ classes, name, text, fields, causes }: StoredError): object {
-  const error = instanceOf(classes, new Error(text));
+function errorOf({ name, text, fields, causes, ...stored }: StoredError, catcher?: Catcher): object {
+  const error = instanceOf(stored, new Error(text), catcher);
   define(error, "name", name, false);
   define(error, "stack", `${name}: ${text}\n    at an earlier run of this task`, false);
-  if (causes !== undefined) define(error, "errors", causes.map(restore), false);
-  return fill(error, fields);
+  if (causes !== undefined) define(error, "errors", restore(causes, catcher), false);
+  return fill(error, fields, catcher);
 }
 
-function fill(object: object, fields: Fields): object {
-  for (const [name, value] of Object.entries(fields)) define(object, name, restore(value), name !== "cause");
+function fill(object: object, fields: Fields, catcher?: Catcher): object {
+  for (const [name, value] of Object.entries(fields))
+    define(object, name, restore(value, catcher), name !== "cause");
   return object;
 }
 
