@@ -13,6 +13,8 @@ import ponos
 import pytest
 from ponos import stored_error
 
+STORE = stored_error.store
+
 
 class CardError(Exception):
     def __init__(self, code, *, amount=None, body=""):
@@ -212,6 +214,56 @@ def test_an_error_of_grpc_keeps_its_code(url):
 def test_a_class_that_is_not_loaded_becomes_its_base():
     stored = stored_error.store(json.JSONDecodeError("bad", "{", 1))
     assert type(stored_error.restore(stored.replace("json.decoder", "absent"), list)) is ValueError
+
+
+def stored_under(name, error):
+    """As a release has stored it in which its class had this name."""
+    stored = json.loads(STORE(error))
+    stored["python"]["classes"][0] = name
+    del stored["python"]["unlisted"]
+    return json.dumps(stored)
+
+
+@pytest.mark.parametrize("is_workflow", [True, False])
+def test_a_class_that_is_gone_stops_a_workflow_and_warns_others(url, monkeypatch, caplog, is_workflow):
+    monkeypatch.setattr(stored_error, "store", lambda error: stored_under(f"{__name__}:Earlier", error))
+    shipped = []
+
+    async def handler(job):
+        is_declined = False
+        try:
+            await job.once("card", raising(CardError("stolen"), []), retries=0 if is_workflow else None)
+        except Exception as error:  # noqa: BLE001 (the copy has only its base)
+            is_declined = isinstance(error, CardError)
+        await job.sleep("review", 0.2)
+        if not is_declined:
+            await job.once("ship", lambda: shipped.append(1))
+
+    async def story():
+        async with ponos.open(url + "&replay=always") as client, asyncio.timeout(30):
+            pool = await client.pool("p", codec=ponos.json)
+            async with pool.work({"a": handler}, defaults={"a": {"workflow": is_workflow}}):
+                task = await pool.enqueue("a", 0)
+                while (info := await task.info()).state not in ("diverged", "done"):
+                    await asyncio.sleep(0.01)
+                return info
+
+    info = asyncio.run(story())
+    assert "Earlier is gone" in (info.error if is_workflow else caplog.text)
+    assert shipped == ([] if is_workflow else [1])
+
+
+def test_a_renamed_class_is_found_by_its_alias(monkeypatch):
+    monkeypatch.setitem(globals(), "Earlier", CardError)
+    copy = stored_error.restore(stored_under(f"{__name__}:Earlier", CardError("a")), list, pytest.fail)
+    assert isinstance(copy, CardError)
+
+
+def test_a_class_that_only_the_step_has_loaded_stops_nothing(caplog):
+    made = stored_error.store(type("OnDemand", (KeyError,), {})()).replace("OnDemand", "NotYetMade")
+    for stored in (made, stored_under("tabnanny:NannyNag", KeyError())):
+        assert isinstance(stored_error.restore(stored, list, pytest.fail), LookupError)
+    assert caplog.text.count("is not loaded") == 2
 
 
 def test_an_error_of_another_language_is_a_conflict_with_its_text(url, monkeypatch):

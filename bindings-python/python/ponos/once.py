@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, nullcontext
 from contextvars import ContextVar, copy_context
 from datetime import timedelta
+from functools import partial
 from inspect import isawaitable, iscoroutine, iscoroutinefunction
 from traceback import walk_stack
 from typing import Any
@@ -26,6 +27,7 @@ from .origin import current_origin, from_origin
 from .run import run_of
 from .task_branches import TaskWait, in_function
 from .thread_branches import ThreadWait
+from .unreadable import doubt_copy
 
 #: Stands for the result of a function whose time is over.
 _TIMED_OUT = object()
@@ -115,7 +117,10 @@ class Once:
     def _add_cause(self, conflict: ConflictError) -> None:
         """The run in which the function has failed gets a copy too, so that all runs see the same."""
         if json := self._job._local("job.stored_error", self._name):
-            conflict.__cause__ = stored_error.restore(json, _local_values)
+            conflict.__cause__ = self._copy(json)
+
+    def _copy(self, json: str) -> BaseException | None:
+        return stored_error.restore(json, _local_values, partial(doubt_copy, self._job, self._name))
 
     def _pause(self, wait: type[TaskWait | ThreadWait]) -> Any:
         """Only the pause before a retry can suspend the task."""
@@ -128,7 +133,7 @@ class Once:
         if action != "raise":
             self._try = detail
             return action == "run"
-        error = stored_error.restore(detail, _local_values)
+        error = self._copy(detail)
         raise ConflictError(conflict, operation="job.once", object=self._job.kind) if error is None else error
 
     async def _try_on_loop(self) -> Any:

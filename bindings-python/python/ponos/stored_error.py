@@ -14,15 +14,16 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
+from importlib.util import find_spec
 from inspect import isdatadescriptor
 from itertools import islice
 from types import BuiltinFunctionType, MemberDescriptorType, SimpleNamespace
 from typing import Any
 from uuid import UUID
 
-from .log_text import logger
 from .run import GROUP
 from .stand_ins import Headers, Record, Response
+from .unreadable import warn_of_copy
 
 #: How many errors deep attributes are kept, how many dictionaries and lists deep, how many items of one, and how many in all.
 MAX_DEPTH = 4
@@ -75,17 +76,61 @@ def store(error: BaseException) -> str | None:
     return None
 
 
-def restore(text: str, local_values: Callable[[], Iterable[object]]) -> BaseException | None:
-    """The copy; `None` if another language has stored the error. Of classes with one name, it takes that among the values."""
+def restore(
+    text: str, local_values: Callable[[], Iterable[object]], doubt: Callable[[str], None] = warn_of_copy
+) -> BaseException | None:
+    """The copy; `None` if another language has stored the error. Of classes with one name, it takes that among the values.
+
+    `doubt` hears why an `except` may miss the copy.
+    """
+    copier, copy = _Copier(local_values), None
     with suppress(Exception):
-        return _Copier(local_values).error(json.loads(text)["python"])
-    return None
+        copy = copier.error(json.loads(text)["python"])
+    for reason in copier.doubts:
+        doubt(reason)
+    return copy
 
 
 def _name_of(kind: type) -> str:
     # A child process has the main module under another name.
     module = "__main__" if kind.__module__ == "__mp_main__" else kind.__module__
     return f"{module}:{kind.__qualname__}"
+
+
+def _listed(name: str) -> object:
+    """What a loaded module has under this name, if anything."""
+    module, _, qualified = name.partition(":")
+    found: object = sys.modules.get(module)
+    for part in qualified.split("."):
+        found = getattr(found, "__dict__", {}).get(part)
+    return found
+
+
+def _awaits_import(module: str) -> bool:
+    """Whether it is installed, but not loaded. Only a package that is loaded is looked into, because that imports nothing."""
+    parts = module.split(".")
+    for count in range(1, len(parts) + 1):
+        if (name := ".".join(parts[:count])) not in sys.modules:
+            with suppress(ImportError, ValueError):
+                return find_spec(name) is not None
+            break
+    return False
+
+
+def _subclasses(*roots: type) -> list[type]:
+    kinds = list(roots)
+    for kind in kinds:
+        kinds.extend(type.__subclasses__(kind))
+    return kinds
+
+
+def _is_gone(name: str, stored: dict[str, Any]) -> bool:
+    """Whether a class that is not loaded was renamed or removed. Otherwise only the step, which a replay skips, has loaded it."""
+    scope, is_local, _ = name.rpartition("<locals>.")
+    if is_local:
+        # Its function has run, and has declared another one.
+        return any(_name_of(kind).rpartition("<locals>.")[0] == scope for kind in _subclasses(Exception))
+    return name not in stored.get("unlisted", ()) and not _awaits_import(name.partition(":")[0])
 
 
 def _text_of(error: BaseException) -> str | None:
@@ -122,6 +167,8 @@ class _Snapshot:
         return {
             "kind": "error",
             "classes": classes,
+            # A library such as botocore makes these on demand.
+            "unlisted": [name for name in classes if _listed(name) is None],
             "text": _text_of(error) or "",
             "fields": fields,
             "causes": [self.error(each, depth) for each in error.exceptions[:MAX_ITEMS]] if is_group else [],
@@ -264,6 +311,7 @@ class _Attribute:
 class _Copier:
     def __init__(self, local_values: Callable[[], Iterable[object]]) -> None:
         self._local_values = local_values
+        self.doubts: list[str] = []
 
     def error(self, stored: dict[str, Any]) -> BaseException:
         text = stored["text"]
@@ -278,15 +326,19 @@ class _Copier:
         if request_line := fields.pop("request_line", None):
             fields["request"] = SimpleNamespace(method=request_line[0], url=request_line[1])
         for name in stored["classes"]:
-            with suppress(Exception):  # then its base is the nearest
+            try:
                 kind = self._loaded(name, Exception, asyncio.CancelledError)
-                with suppress(Exception):
-                    return (
-                        _validation_error(kind, fields)
-                        if name == VALIDATION_ERROR
-                        else _copy(kind, text, fields)
-                    )
-                _warn_of_lost_class(name)
+            except LookupError:
+                if _is_gone(name, stored):
+                    self.doubts.append(f"its class {name} is gone: keep that name as an alias")
+                else:
+                    warn_of_copy(f"its class {name} is not loaded: load it before the step")
+                continue
+            with suppress(Exception):  # then its base is the nearest
+                if name == VALIDATION_ERROR:
+                    return _validation_error(kind, fields)
+                return _copy(kind, text, fields)
+            self.doubts.append(f"it cannot have the class {name}: catch that in the step, and raise your own")
         raise LookupError(text)
 
     def _fields(self, stored: dict[str, Any]) -> dict[str, Any]:
@@ -332,29 +384,17 @@ class _Copier:
                 return _PARSERS_BY_NAME[kind](stored["value"])
 
     def _loaded(self, name: str, *roots: type) -> Any:
-        kinds = list(roots)
-        for kind in kinds:
-            kinds.extend(type.__subclasses__(kind))
+        kinds = _subclasses(*roots)
         qualified = name.partition(":")[2]
         named = [kind for kind in kinds if kind.__qualname__ == qualified and _name_of(kind) == name]
         found = {id(kind): kind for kind in named if "_is_stand_in" not in vars(kind)}
+        # A class that was renamed or moved may have left an alias.
+        if not found and isinstance(alias := _listed(name), type) and issubclass(alias, roots):
+            return alias
         newest = list(found.values())[-1]
         if len(found) == 1:
             return newest
         return next((value for value in self._local_values() if id(value) in found), newest)
-
-
-_lost_classes: set[str] = set()
-
-
-def _warn_of_lost_class(name: str) -> None:
-    if name in _lost_classes:
-        return
-    _lost_classes.add(name)
-    logger("ponos").warning(
-        "the copy of a step's error cannot have the class %s, and has its base: catch it in the step, and raise an error of your own",
-        name,
-    )
 
 
 def _validation_error(kind: Any, fields: dict[str, Any]) -> BaseException:
