@@ -230,7 +230,7 @@ func TestACaughtErrorIsReplayedForIsAndAs(t *testing.T) {
 	equal(t, card.Error(), original.Error())
 	equal(t, card.Response.StatusCode, 402)
 	equal(t, len(card.Response.Header), 0)
-	equal(t, restoreError(`{"python": {}}`), nil)
+	equal(t, restoreError(`{"python": {}}`, warnOfCopy), nil)
 }
 
 func TestOnlyTheFunctionWhoseErrorFailsTheHandlerRunsAgain(t *testing.T) {

@@ -29,7 +29,35 @@ type storedFields struct {
 	Fields map[string]json.RawMessage `json:"fields,omitempty"`
 	// Private names the private fields that were not zero, whether they are stored or not.
 	Private []string `json:"private,omitempty"`
+	// Quoted has the strings that the text of the error quotes, such as a URL. Its Error needs them whole.
+	Quoted map[string]quotation `json:"quoted,omitempty"`
 }
+
+// quotation is where a string begins and ends in the text of the error. So it shows nothing that the text does not.
+type quotation [2]int
+
+func quotationOf(part, text string) quotation {
+	if at := strings.Index(text, part); at >= 0 {
+		return quotation{at, at + len(part)}
+	}
+	return quotation{}
+}
+
+// in is empty if the text has lost that part.
+func (q quotation) in(text string) string {
+	if q[0] < 0 || q[0] > q[1] || q[1] > len(text) {
+		return ""
+	}
+	return text[q[0]:q[1]]
+}
+
+// namedType stands for a reflect.Type, as in the errors of encoding/json. Only its String is that of the original.
+type namedType struct {
+	reflect.Type
+	name string
+}
+
+func (t namedType) String() string { return t.name }
 
 // fieldEncoder encodes fields one by one, so that one which JSON refuses does not cost the others.
 type fieldEncoder struct {
@@ -37,6 +65,8 @@ type fieldEncoder struct {
 	text string
 	// isHidden is true within a private field, whose exported parts are private too.
 	isHidden bool
+	// isWrapper is true of an error that no other package can ask for, and whose fields repeat the text.
+	isWrapper bool
 }
 
 func fieldsOfError(err error, text string) storedFields {
@@ -47,9 +77,8 @@ func fieldsOfError(err error, text string) storedFields {
 	// Only the fields of a value with an address can all be read.
 	clone := reflect.New(value.Type()).Elem()
 	clone.Set(value)
-	// No other package can ask for these, and their fields repeat the text.
 	isWrapper := slices.Contains([]string{"errors", "fmt"}, value.Type().PkgPath())
-	return fieldEncoder{text: text}.encode(clone, maxFieldDepth, !isWrapper)
+	return fieldEncoder{text: text, isWrapper: isWrapper}.encode(clone, maxFieldDepth, !isWrapper)
 }
 
 func (e fieldEncoder) encode(value reflect.Value, depth int, withPrivate bool) (stored storedFields) {
@@ -57,7 +86,7 @@ func (e fieldEncoder) encode(value reflect.Value, depth int, withPrivate bool) (
 	if !value.IsValid() || depth == 0 {
 		return stored
 	}
-	stored.Fields = make(map[string]json.RawMessage)
+	stored.Fields, stored.Quoted = make(map[string]json.RawMessage), make(map[string]quotation)
 	add := func(name string, field any) {
 		if encoded, err := json.Marshal(field); err == nil {
 			stored.Fields[name] = encoded
@@ -70,7 +99,13 @@ func (e fieldEncoder) encode(value reflect.Value, depth int, withPrivate bool) (
 	for at := range value.NumField() {
 		field, about := unlocked(value.Field(at)), value.Type().Field(at)
 		isPrivate := e.isHidden || !isReachable(about)
-		if field.IsZero() || isPrivate && (!withPrivate || isDiagnostic(about)) {
+		if field.IsZero() {
+			continue
+		}
+		if field.Kind() == reflect.String && !e.isWrapper && strings.Contains(e.text, field.String()) {
+			stored.Quoted[about.Name] = quotationOf(field.String(), e.text)
+		}
+		if isPrivate && (!withPrivate || isDiagnostic(about)) {
 			continue
 		}
 		if isPrivate {
@@ -78,10 +113,16 @@ func (e fieldEncoder) encode(value reflect.Value, depth int, withPrivate bool) (
 		}
 		switch {
 		case isPrivate && !e.mayStore(about.Name, field):
+		case isHeaders(about.Type):
+			add(about.Name+headersSuffix, headersOf(field))
+		case isRequest(about.Type):
+			add(about.Name+requestSuffix, lineOf(field, e.text))
+		case about.Type == reflect.TypeFor[reflect.Type]():
+			add(about.Name, field.Interface().(reflect.Type).String())
 		case hasOwnFields(about):
 			// A part of the private state of a connection or a file would be worse than none.
 			isPartOfError := withPrivate && about.Anonymous && !isLock(about.Type)
-			add(about.Name, fieldEncoder{e.text, isPrivate}.encode(field, depth-1, isPartOfError || hasOnlyScalars(about.Type)))
+			add(about.Name, fieldEncoder{text: e.text, isHidden: isPrivate}.encode(field, depth-1, isPartOfError || hasOnlyScalars(about.Type)))
 		case field.Kind() != reflect.Interface || about.Type.NumMethod() == 0:
 			add(about.Name, field.Interface())
 		}
@@ -103,6 +144,10 @@ type fieldRestorer struct {
 	// cause is for the fields of the type error.
 	cause  error
 	status *storedStatus
+	// text is that of the error.
+	text string
+	// fillsPointers makes a pointer to a struct that is not stored point to an empty one.
+	fillsPointers bool
 	// lost names the private fields that stay zero, though they were not.
 	lost []string
 }
@@ -119,18 +164,32 @@ func (r *fieldRestorer) restore(place reflect.Value, stored storedFields) {
 	for at := range place.NumField() {
 		field, about := unlocked(place.Field(at)), place.Type().Field(at)
 		isPrivate := slices.Contains(stored.Private, about.Name)
-		if isPrivate || isReachable(about) {
-			r.restoreField(field, about, stored.Fields[about.Name])
+		if quoted := stored.Quoted[about.Name].in(r.text); quoted != "" && field.Kind() == reflect.String {
+			field.SetString(quoted)
+		} else if isPrivate || isReachable(about) {
+			r.restoreField(field, about, stored.Fields)
 		}
 		if isPrivate && field.IsZero() {
 			r.lost = append(r.lost, about.Name)
 		}
+		if r.fillsPointers && field.Kind() == reflect.Pointer && field.IsNil() && about.Type.Elem().Kind() == reflect.Struct {
+			field.Set(reflect.New(about.Type.Elem()))
+		}
 	}
 }
 
-func (r *fieldRestorer) restoreField(field reflect.Value, about reflect.StructField, encoded json.RawMessage) {
+func (r *fieldRestorer) restoreField(field reflect.Value, about reflect.StructField, fields map[string]json.RawMessage) {
+	encoded := fields[about.Name]
 	var nested storedFields
 	switch {
+	case isHeaders(about.Type) && fields[about.Name+headersSuffix] != nil:
+		restoreHeaders(field, fields[about.Name+headersSuffix])
+	case isRequest(about.Type) && fields[about.Name+requestSuffix] != nil:
+		restoreRequest(field, fields[about.Name+requestSuffix], r.text)
+	case about.Type == reflect.TypeFor[reflect.Type]() && (encoded != nil || r.fillsPointers):
+		standIn := namedType{Type: reflect.TypeFor[any]()}
+		json.Unmarshal(encoded, &standIn.name)
+		field.Set(reflect.ValueOf(standIn))
 	case about.Type == reflect.TypeFor[error]():
 		field.Set(reflect.ValueOf(&r.cause).Elem())
 	case r.status != nil && isStatusType(about.Type):

@@ -7,8 +7,20 @@ package ponos
 import (
 	"encoding/json"
 	"reflect"
+	"runtime"
 	"strings"
 )
+
+// statusReader takes the status of an error that has the method GRPCStatus, which a copy cannot have. Of any other error it
+// takes the status that errors.As finds, but puts the text of the error in place of its message.
+var statusReader = "google.golang.org/grpc/status.FromError"
+
+// isCalledByStatusReader is about the caller of its caller.
+func isCalledByStatusReader() bool {
+	var callers [1]uintptr
+	frame, _ := runtime.CallersFrames(callers[:runtime.Callers(3, callers[:])]).Next()
+	return frame.Function == statusReader
+}
 
 // storedStatus has the keys that error_detail of bindings-core shortens.
 type storedStatus struct {

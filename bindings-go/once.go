@@ -103,7 +103,7 @@ func (o onceCall[R]) addCause(err error) {
 		return
 	}
 	if detail, _ := do(context.Background(), o.job.handle, "job.stored_error", (*answer).text, o.name); detail != "" {
-		conflict.cause = restoreError(detail)
+		conflict.cause = restoreError(detail, doubtOf(o.job.handle, o.name))
 	}
 }
 
@@ -139,7 +139,7 @@ func (o onceCall[R]) begin(ctx context.Context) (tryName string, _ error) {
 		return "", nil
 	}
 	detail, conflict := start[1], start[2]
-	if restored := restoreError(detail); restored != nil {
+	if restored := restoreError(detail, doubtOf(o.job.handle, o.name)); restored != nil {
 		return "", restored
 	}
 	return "", &Error{Kind: ErrConflict, Operation: "job.once", Object: o.job.Kind(), Message: conflict}

@@ -8,11 +8,9 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"log/slog"
 	"reflect"
 	"slices"
 	"strings"
-	"sync"
 )
 
 // maxStoredErrors is how many errors of one chain are stored.
@@ -23,9 +21,6 @@ var knownSentinels = []error{
 	context.Canceled, context.DeadlineExceeded, errors.ErrUnsupported, io.EOF, io.ErrUnexpectedEOF,
 	fs.ErrExist, fs.ErrNotExist, fs.ErrPermission,
 }
-
-// incompleteErrors has the names of the types that were warned of.
-var incompleteErrors sync.Map
 
 // matcher is an error with a rule of its own for [errors.Is].
 type matcher interface {
@@ -53,6 +48,8 @@ type storedError struct {
 	IsTimeout *bool `json:"timeout,omitempty"`
 	// IsTemporary is what its Temporary has returned.
 	IsTemporary bool `json:"temporary,omitempty"`
+	// doubt hears why this copy may take another branch than the original.
+	doubt func(reason string)
 }
 
 type errorDetail struct {
@@ -69,20 +66,39 @@ func storeError(err error) string {
 }
 
 // restoreError returns nil if another language has stored the error.
-func restoreError(encoded string) error {
+func restoreError(encoded string, doubt func(reason string)) error {
 	var detail errorDetail
 	if json.Unmarshal([]byte(encoded), &detail) != nil || detail.Go == nil {
 		return nil
 	}
-	if at := slices.IndexFunc(knownSentinels, detail.Go.equals); at >= 0 {
+	detail.Go.setDoubt(doubt)
+	return detail.Go.asError()
+}
+
+func (e *storedError) setDoubt(doubt func(reason string)) {
+	e.doubt = doubt
+	for _, cause := range e.Causes {
+		cause.setDoubt(doubt)
+	}
+}
+
+// asError also serves code that does not use errors.As, such as the Timeout of a *url.Error.
+func (e *storedError) asError() error {
+	if at := slices.IndexFunc(knownSentinels, e.equals); at >= 0 {
 		return knownSentinels[at]
 	}
-	return detail.Go
+	if e.IsTimeout != nil {
+		return storedNetError{e}
+	}
+	return e
 }
 
 func snapshotError(err error, left *int) *storedError {
-	if stored, isStored := err.(*storedError); isStored {
+	switch stored := err.(type) {
+	case *storedError:
 		return stored
+	case storedNetError:
+		return stored.storedError
 	}
 	*left--
 	stored := namedError(err)
@@ -130,12 +146,17 @@ func qualifiedName(kind reflect.Type) string {
 }
 
 // Error returns the original text.
-func (e *storedError) Error() string { return e.Text }
+func (e *storedError) Error() string {
+	if e.Status != nil && isCalledByStatusReader() {
+		return e.Status.Message
+	}
+	return e.Text
+}
 
 // Unwrap returns the copies of its causes.
 func (e *storedError) Unwrap() (causes []error) {
 	for _, cause := range e.Causes {
-		causes = append(causes, cause)
+		causes = append(causes, cause.asError())
 	}
 	return causes
 }
@@ -149,6 +170,9 @@ func (e *storedError) Is(target error) bool {
 	defer func() { recover() }() // of a method that needs a field which is not stored
 	if e.equals(target) || slices.ContainsFunc(e.Sentinels, func(each *storedError) bool { return each.equals(target) }) {
 		return true
+	}
+	if e.Text == target.Error() {
+		e.doubtIfGone()
 	}
 	// A type may have its own rule for two of its values, such as an equal code.
 	twin := reflect.New(reflect.TypeOf(target))
@@ -168,29 +192,14 @@ func (e *storedError) As(target any) bool {
 	if e.Status != nil && e.Status.fill(place) {
 		return true
 	}
-	if e.Type != qualifiedName(place.Type()) {
-		return false
+	if e.Type == qualifiedName(place.Type()) {
+		return e.fill(place)
 	}
-	restorer := fieldRestorer{status: e.Status}
-	if len(e.Causes) > 0 {
-		restorer.cause = e.Causes[0]
+	// This package asks for its own error wherever one passes.
+	if place.Kind() != reflect.Interface && place.Type() != reflect.TypeFor[*Error]() {
+		e.doubtIfGone()
 	}
-	place.SetZero()
-	restorer.restore(place, e.storedFields)
-	e.warnOfLost(restorer.lost)
-	return true
-}
-
-// warnOfLost leaves the target filled: a program may need only its exported fields.
-func (e *storedError) warnOfLost(fields []string) {
-	if len(fields) == 0 {
-		return
-	}
-	if _, isWarned := incompleteErrors.LoadOrStore(e.Type, true); !isWarned {
-		const text = "ponos: the copy of a step's error lacks private fields, so its methods may answer otherwise: " +
-			"read them inside the step, or export the fields"
-		slog.Default().Warn(text, "type", e.Type, "fields", fields)
-	}
+	return false
 }
 
 // storedNetError is a net.Error.

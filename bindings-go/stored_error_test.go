@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-func copyOf(err error) error { return restoreError(storeError(err)) }
+func copyOf(err error) error { return restoreError(storeError(err), warnOfCopy) }
 
 type centAmount struct{ cents int }
 
@@ -86,12 +86,12 @@ var errNoUser, errNoCard error = &sentinelError{"not found"}, &sentinelError{"no
 func TestSentinelsWithOneTextAreToldApartInOneExecutable(t *testing.T) {
 	needsProc(t)
 	stored := storeError(fmt.Errorf("pay: %w", errNoCard))
-	equal(t, errors.Is(restoreError(stored), errNoCard), true)
-	equal(t, errors.Is(restoreError(stored), errNoUser), false)
+	equal(t, errors.Is(restoreError(stored, warnOfCopy), errNoCard), true)
+	equal(t, errors.Is(restoreError(stored, warnOfCopy), errNoUser), false)
 	equal(t, errors.Is(copyOf(&sentinelError{"not found"}), errNoUser), false)
 	// Another executable has its sentinels elsewhere.
 	moved := strings.ReplaceAll(storeError(errNoUser), executableChecksum(), "another")
-	equal(t, errors.Is(restoreError(moved), errNoCard), true)
+	equal(t, errors.Is(restoreError(moved, warnOfCopy), errNoCard), true)
 }
 
 // rpcStatus and rpcError have the shapes of those of gRPC.
