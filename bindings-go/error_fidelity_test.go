@@ -66,6 +66,15 @@ func TestACopyHasHarmlessHeadersAndItsText(t *testing.T) {
 	equal(t, strings.Contains(told.String(), "the copy"), false)
 }
 
+func TestACopyHasHeadersAboutLimitsOnTokens(t *testing.T) {
+	quiet(t)
+	original := limitedRequest()
+	original.Response.Header = http.Header{"X-Ratelimit-Reset-Tokens": {"6m0.5s"}, "X-Ratelimit-Bypass-Tokens": {"hunter2"}}
+	var found *apiError
+	inWorkflow(t, original, func(err error) { errors.As(err, &found) })
+	equal(t, fmt.Sprint(found.Response.Header), "map[X-Ratelimit-Reset-Tokens:[6m0.5s]]")
+}
+
 func TestACopyOfAURLErrorIsATimeout(t *testing.T) {
 	quiet(t)
 	for _, cause := range []error{context.DeadlineExceeded, os.ErrDeadlineExceeded} {

@@ -93,12 +93,24 @@ fn remove_secrets(name: &String, value: &mut Value) -> bool {
             headers.retain(|name, _| HARMLESS_HEADERS.iter().any(|part| normalised(name).contains(part)));
             !headers.is_empty()
         }
+        _ if name.contains("ratelimit") && name.contains("tokens") => is_amount(value),
         _ if is_secret => value.is_string() && ends_with(&HARMLESS_ENDINGS),
         Value::String(url) if ends_with(&["url", "uri"]) => {
             *url = origin_of(url);
             !url.is_empty()
         }
         _ => true,
+    }
+}
+
+/// Whether it is a count, a duration or a time, as providers of language models give for their limits on tokens. Go has a list of values.
+fn is_amount(value: &Value) -> bool {
+    match value {
+        Value::Array(values) => values.iter().all(is_amount),
+        Value::String(text) => {
+            text.chars().all(|letter| letter.is_ascii_digit() || ".:+-TZhms".contains(letter))
+        }
+        _ => false,
     }
 }
 
@@ -136,6 +148,14 @@ mod tests {
             "headers": { "fields": { "Retry-After": "3" } },
         });
         assert_eq!(stored(fields), wanted);
+    }
+
+    #[test]
+    fn a_limit_on_tokens_is_no_secret() {
+        let kept = json!({ "x-ratelimit-reset-tokens": "6m0s", "X-Ratelimit-Remaining-Tokens": ["0"] });
+        let mut headers = kept.clone();
+        headers["x-ratelimit-tokens-key"] = "sk-secret".into();
+        assert_eq!(stored(json!({ "headers": { "fields": headers } }))["headers"]["fields"], kept);
     }
 
     #[test]

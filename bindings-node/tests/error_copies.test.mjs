@@ -112,3 +112,16 @@ test("any other handler is warned if the class of its error is renamed", LIMIT, 
   await (await started(context, afterRename([]), false)).result();
   assert.match(warnings.join(), /may take another branch .* class Earlier is renamed/);
 });
+
+test("a copy has the headers about limits on tokens, and no token", LIMIT, async (context) => {
+  const limits = { "x-ratelimit-remaining-tokens": "0", "x-ratelimit-reset-tokens": "6m0.5s" };
+  const all = { ...limits, "x-ratelimit-bypass-tokens": "hunter2", "x-ratelimit-token": "1234" };
+  for (const headers of [all, new Headers(all), new Map(Object.entries(all))]) {
+    const error = Object.assign(new Error("429"), { headers });
+    async function order(job) {
+      const { headers } = await caught(job, error, { retries: 0 });
+      return headers instanceof Headers ? Object.fromEntries(headers) : { ...headers };
+    }
+    assert.deepEqual(await (await started(context, order, true)).result(), limits);
+  }
+});

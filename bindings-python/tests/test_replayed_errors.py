@@ -203,6 +203,14 @@ def test_headers_are_found_in_any_case():
     assert copy.response.headers["RETRY-AFTER"] == copy.response.headers.get("Retry-After") == "3"
 
 
+@pytest.mark.parametrize("kind", [dict, UserDict])
+def test_headers_about_limits_on_tokens_stay_and_tokens_go(url, kind):
+    limits = {"x-ratelimit-remaining-tokens": "0", "x-ratelimit-reset-tokens": "6m0.5s"}
+    original = Reply(b"")
+    original.headers = kind(limits | {"x-ratelimit-bypass-tokens": "hunter2", "x-ratelimit-token": "1234"})
+    assert replayed(url, failed_with(original)).response.headers == limits
+
+
 def test_an_error_of_grpc_keeps_its_code(url):
     methods = {"__module__": "grpc", "code": lambda error: error._state, "details": lambda _: "paid"}
     error = type("RpcError", (Exception,), methods)()
