@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import lru_cache
 from typing import Any
 
 from .failure import described
 from .log_text import logger
+
+#: Each names a class, so there are few.
+_reported_reasons: set[str] = set()
 
 
 def read_stored(job: Any, name: str, decode: Callable[[Any], Any], stored: object) -> Any:
@@ -25,9 +27,11 @@ def doubt_copy(job: Any, name: str, reason: str) -> None:
     warn_of_copy(reason)
 
 
-@lru_cache(maxsize=1_024)
 def warn_of_copy(reason: str) -> None:
     """It warns once of each reason."""
+    if reason in _reported_reasons:
+        return
+    _reported_reasons.add(reason)
     logger("ponos").warning(
         "the copy of a step's error may take another branch than the original, because %s", reason
     )
