@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the tests of a release, with its examples, on the packages of this tree: tools/test/released-tests.sh VERSION python|node|go|kotlin|rust
-# tests/records/outdated/VERSION.txt lists the tests that are left out, and why.
+# tests/records/outdated/VERSION.txt lists the tests that are left out, and why. It also has the new names of internals that tests use.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 source tools/setup/path.sh
@@ -18,6 +18,9 @@ export PONOS_CI=1 PONOS_FULL=''
 
 # The names of the outdated tests, as a regular expression. Without any, it matches only an empty name.
 outdated=$(sed -n "s/^$language: //p" "tests/records/outdated/$version.txt" | paste -s -d '|')
+
+# follow_renames FILE…
+follow_renames() { sed -i -f <(sed -n "s/^$language renames: //p" "$root/tests/records/outdated/$version.txt") "$@"; }
 
 run_python() {
     touch "$released/pytest.ini" # Without one, pytest would take that of this tree.
@@ -47,6 +50,7 @@ run_go() {
     cd "$released/module"
     rm -f ./*_test.go
     cp "$released"/bindings-go/*_test.go .
+    follow_renames ./*_test.go
     MALLOC_ARENA_MAX=1 go test -count=1 -v -vet=off -timeout 20m -skip "^($outdated)$" .
 }
 
@@ -65,13 +69,20 @@ run_rust() {
     cd "$released"
     sed -i -E 's/^((default-)?members) = .*/\1 = ["core"]/' Cargo.toml
     # A test of internals may not even compile.
-    find core/tests -name '*.rs' -exec sed -i -E "s/^(async )?fn ($outdated)\(/#[cfg(any())] &/" {} +
-    CARGO_TARGET_DIR=$root/target/released/target cargo nextest run --run-ignored=all --package ponos --test integration
+    local files
+    mapfile -t files < <(find core/tests -name '*.rs')
+    sed -i -E "s/^(async )?fn ($outdated)\(/#[cfg(any())] &/" "${files[@]}"
+    follow_renames "${files[@]}"
+    # In 0.3.0, an ignored test is a soak test, or the endless program of a child process.
+    local ignored=all
+    if [ "$version" = 0.3.0 ]; then ignored=default; fi
+    CARGO_TARGET_DIR=$root/target/released/target cargo nextest run --run-ignored=$ignored --package ponos --test integration
 }
 
 rm -rf "$released"
 mkdir -p "$released"
-git archive "$commit" | tar --extract --directory "$released"
+# With their old dates, cargo would take the helpers that it has built for another release.
+git archive "$commit" | tar --extract --touch --directory "$released"
 # The old tests look for servers and packages below their own root.
 mkdir "$released/target"
 ln -s "$root"/target/{programs,packages} "$released/target"
