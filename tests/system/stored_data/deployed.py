@@ -9,6 +9,9 @@ import ponos
 
 KINDS = [f"kind{number}" for number in range(40)]
 
+#: With so many rounds of each producer, a deploy has over 1,000 tasks on a slow machine too.
+MIN_ROUNDS = 25
+
 
 async def work(shop, pool, stop):
     runs = await shop.map("runs", codec=ponos.json)
@@ -56,7 +59,7 @@ async def produce(pool, name, stop):
     print("ready", flush=True)
     ids = []
     for number in itertools.count():
-        if stop.done():
+        if stop.done() and number >= MIN_ROUNDS:
             print(json.dumps({"ids": ids, "messages": number}))
             return
         ids += await add_every_sort(pool, name, number)
