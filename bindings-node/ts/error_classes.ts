@@ -1,7 +1,7 @@
 // Gives the copy of an error its class. JavaScript cannot find a class by its name, so `instanceof` is taught to recognise it.
 //
 // The run that has thrown the error knows the class itself, and its process knows where that is declared. Another process has only
-// names and checksums. If those fit no loaded class, or several, the answer is a guess, and the run is told so.
+// names and checksums. If those fit no loaded class, or several, a workflow diverges, and another handler gets a warning.
 
 import { createHash, randomUUID } from "node:crypto";
 import { PonosError } from "./error.js";

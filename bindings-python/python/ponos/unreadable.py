@@ -7,9 +7,7 @@ from typing import Any
 
 from .failure import described
 from .log_text import logger
-
-#: Each names a class, so there are few.
-_reported_reasons: set[str] = set()
+from .values.hints import cached
 
 
 def read_stored(job: Any, name: str, decode: Callable[[Any], Any], stored: object) -> Any:
@@ -27,11 +25,9 @@ def doubt_copy(job: Any, name: str, reason: str) -> None:
     warn_of_copy(reason)
 
 
+@cached
 def warn_of_copy(reason: str) -> None:
     """It warns once of each reason."""
-    if reason in _reported_reasons:
-        return
-    _reported_reasons.add(reason)
     logger("ponos").warning(
         "the copy of a step's error may take another branch than the original, because %s", reason
     )

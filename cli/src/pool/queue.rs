@@ -77,7 +77,7 @@ impl Queue {
     #[boxed]
     pub(crate) async fn named(pool: &Pool, name: &str) -> Result<Self> {
         let all = lookup::kinds(pool).await?;
-        // Whoever names a queue knows that the pool has some, even if its kinds do not show that.
+        // `--queue` also works in a pool whose name and kinds show no framework.
         let queues = match Queues::of(pool.name(), all.iter().map(String::as_str)) {
             None | Some(Queues::Either) if name == "celery" => Queues::Celery,
             known => known.unwrap_or(Queues::Either),

@@ -86,7 +86,8 @@ fn a_checkpoint_inside_a_step_is_refused_in_the_first_run() {
     }
     on_each_engine(0, async |[client, _], _| {
         for call in ["step", "sleep", "wait", "message", "child"] {
-            let (pool, world) = (client.pool(call).await?, World::default());
+            let pool = client.pool(call).await?;
+            let world = World::default();
             let _worker = world.deploy(&pool, order).await?;
             let error = pool.enqueue("order", call).await?.result().await.unwrap_err();
             assert!(error.message().contains(r#""inner" is inside the step "outer""#), "{call}: {error}");
@@ -101,7 +102,8 @@ fn a_checkpoint_inside_a_step_is_refused_in_the_first_run() {
 fn without_the_context_of_its_step_it_diverges_and_names_its_cause() {
     async fn order(job: Job, world: World) -> Result<()> {
         let inner = || {
-            let (job, world) = (job.clone(), world.clone());
+            let job = job.clone();
+            let world = world.clone();
             async { tokio::spawn(async move { world.step(&job, "inner").await }).await.unwrap() }
         };
         job.step("outer", inner).await?;

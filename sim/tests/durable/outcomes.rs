@@ -252,7 +252,8 @@ fn a_repeated_message_does_not_extend_the_wait_for_the_next() {
         Ok(())
     }
     on_each_engine(0, async |[client, _], _| {
-        let (pool, world) = (client.pool("p").await?, World::default());
+        let pool = client.pool("p").await?;
+        let world = World::default();
         let _worker = world.deploy(&pool, order).await?;
         let task = pool.enqueue("order", "").await?;
         for _ in 0..3 {

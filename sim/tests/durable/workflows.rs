@@ -244,7 +244,8 @@ fn a_task_on_the_new_way_stops_on_the_old_code_and_goes_on_with_assume_new() {
         checking(job, world, true).await
     }
     on_each_engine(0, async |[client, _], _| {
-        let (pool, world) = (client.pool("p").await?, World::default());
+        let pool = client.pool("p").await?;
+        let world = World::default();
         let worker = world.deploy(&pool, edited).await?;
         let task = pool.enqueue("order", "").await?;
         sleep(seconds(30)).await;

@@ -9,7 +9,7 @@ import ponos
 
 KINDS = [f"kind{number}" for number in range(40)]
 
-#: With so many rounds of each producer, a deploy has over 1,000 tasks on a slow machine too.
+#: The least number of rounds of a producer. The test of a deploy needs over 1,000 tasks, also on a slow machine.
 MIN_ROUNDS = 25
 
 

@@ -91,12 +91,7 @@ impl Job {
         if checked.is_ok() || self.is_workflow() {
             return checked;
         }
-        if self.runner.pool.shared.warnings.is_first("late remember", self.kind()) {
-            tracing::warn!(
-                kind = self.kind(),
-                "a try of a step that has failed or timed out still calls remember: stop its work, or declare a workflow"
-            );
-        }
+        self.warn_once("a try of a step that has failed or timed out still calls remember: stop its work, or declare a workflow");
         Ok(())
     }
 
@@ -127,7 +122,7 @@ impl Job {
                     return Err(ended_try());
                 }
             }
-            // The events of a connection have the context of the step that has opened it, whoever uses it now.
+            // A socket's callbacks keep the async context of the step that has opened it, even when a later step uses the socket.
             Origin::Step(_) | Origin::Unknown => {}
         }
         if running.len() > 1 {

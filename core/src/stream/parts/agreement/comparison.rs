@@ -296,13 +296,13 @@ fn edit_towards(own: &Control, model: &Control) -> Option<Edit> {
 mod tests {
     use super::*;
 
-    const BIRTH: u64 = 1_000;
-    const RESTART: u64 = 60_000;
+    const BIRTH_TIME_MS: u64 = 1_000;
+    const RESTART_TIME_MS: u64 = 60_000;
 
     /// Whether a join deletes a group that one of three parts has.
     fn deletes_group(holder_generation: u64, other_generation: u64) -> bool {
         let part = |generation, groups| {
-            Some(Controls { birth: BIRTH, generation, record: PolicyRecord::default(), groups })
+            Some(Controls { birth: BIRTH_TIME_MS, generation, record: PolicyRecord::default(), groups })
         };
         let group = BTreeMap::from([("g".to_owned(), Arc::new(Group::new(0, None)))]);
         let parts = vec![
@@ -310,13 +310,13 @@ mod tests {
             part(other_generation, BTreeMap::new()),
             part(other_generation, BTreeMap::new()),
         ];
-        let corrections = Comparison { parts, now: 2 * RESTART }.corrections(Some("g"));
+        let corrections = Comparison { parts, now: 2 * RESTART_TIME_MS }.corrections(Some("g"));
         corrections.iter().any(|correction| matches!(correction.change, Change::DeleteGroup(_)))
     }
 
     #[test]
     fn parts_that_may_have_lost_a_group_do_not_outvote_it() {
-        assert!(!deletes_group(BIRTH, RESTART));
-        assert!(deletes_group(RESTART, BIRTH));
+        assert!(!deletes_group(BIRTH_TIME_MS, RESTART_TIME_MS));
+        assert!(deletes_group(RESTART_TIME_MS, BIRTH_TIME_MS));
     }
 }
