@@ -128,7 +128,7 @@ impl Context {
     #[boxed]
     pub(crate) async fn listing(&self) -> Outcome<Listing> {
         let mut listing = self.client().await?.objects().await?;
-        let Listing { objects, unreachable, .. } = &mut listing;
+        let Listing { objects, unreachable, orphans, .. } = &mut listing;
         for shard in &*unreachable {
             terminal::note(&format!("the shard {shard} does not answer, so its objects are missing"));
         }
@@ -143,6 +143,7 @@ impl Context {
                 return Err(spelling::unknown("scope", scope, scopes).into());
             }
             objects.retain(|object| object.scope == *scope);
+            orphans.retain(|orphan| orphan.object.scope == *scope);
         }
         Ok(listing)
     }

@@ -6,6 +6,7 @@ mod export_file;
 mod inspect;
 mod metrics;
 mod opening;
+mod orphans;
 mod registry;
 
 pub use metrics::MetricsOptions;

@@ -71,7 +71,7 @@ impl Doctor {
         }
         listing.objects.retain(|object| object.kind != ObjectKind::Map);
         let survey = survey(context.client().await?, &listing.objects, Some(self.patience)).await?;
-        let mut problems = [doctor::unreachable(&listing.unreachable), survey.problems].concat();
+        let mut problems = [doctor::of_listing(&listing), survey.problems].concat();
         doctor::add_findings(&mut problems, &findings);
         Ok(problems)
     }

@@ -68,7 +68,7 @@ async fn overview(source: &Source, given: &Parameters) -> Result<Value> {
             || groups.any(|group| has_text([group, ""]))
     };
     let objects: Vec<&Value> = others.summaries.iter().filter(is_found).chain(&maps).collect();
-    let mut problems = [doctor::unreachable(&listing.unreachable), others.problems.clone()].concat();
+    let mut problems = [doctor::of_listing(&listing), others.problems.clone()].concat();
     if let Ok(ring) = source.ring() {
         problems.extend(doctor::ring::problems(ring).await);
     }

@@ -35,7 +35,7 @@ struct Example {
 
 #[boxed]
 pub(super) async fn problems(pool: &Pool, address: &str, info: &PoolInfo) -> Result<Vec<Problem>> {
-    let mut problems = failing_steps(pool, info).await?;
+    let mut problems = failing_steps(pool, address, info).await?;
     problems.extend(failing_attempts(pool, info).await?);
     for state in [TaskState::Parked, TaskState::Dead] {
         problems.extend(given_up(pool, address, info, state).await?);
@@ -89,15 +89,22 @@ async fn failing_attempts(pool: &Pool, info: &PoolInfo) -> Result<Vec<Problem>> 
     Ok(by_cause.into_values().filter_map(problem).collect())
 }
 
-fn divergence(task: &str, error: Option<String>, groups: &[ErrorGroup], kinds: &BTreeSet<&str>) -> Problem {
+fn divergence(
+    address: &str,
+    error: Option<String>,
+    groups: &[ErrorGroup],
+    kinds: &BTreeSet<&str>,
+) -> Problem {
     let tasks = counted(groups.iter().map(|group| group.tasks).sum(), "task");
     let reason = format!("{tasks}{} cannot go on: {}", of_kinds(kinds), error.unwrap_or_default());
-    let remedy = "deploy code that makes the recorded calls, with job.is_new or job.rename; \
-        or let them go on with ponos retry --state diverged --accept-divergence";
-    Problem::new(Severity::Critical, "diverged", reason, remedy).about(json!({ "task": task }))
+    let remedy = format!(
+        "deploy code that makes the recorded calls, with job.is_new or job.rename; \
+        or let them go on with ponos retry {address} --state diverged --accept-divergence"
+    );
+    Problem::new(Severity::Critical, "diverged", reason, remedy).about_kinds(kinds)
 }
 
-async fn failing_steps(pool: &Pool, info: &PoolInfo) -> Result<Vec<Problem>> {
+async fn failing_steps(pool: &Pool, address: &str, info: &PoolInfo) -> Result<Vec<Problem>> {
     let mut filter = TaskFilter::default();
     filter.states = vec![TaskState::Waiting, TaskState::Running, TaskState::Queued, TaskState::Delayed];
     let mut by_cause = BTreeMap::<String, Vec<ErrorGroup>>::new();
@@ -111,7 +118,8 @@ async fn failing_steps(pool: &Pool, info: &PoolInfo) -> Result<Vec<Problem>> {
         let kinds: BTreeSet<&str> = groups.iter().map(|group| &*group.kind).collect();
         let task = pool.task(&groups[0].latest_task)?;
         if let Some(info) = if_there(task.info().await)?.filter(|info| info.state == TaskState::Diverged) {
-            problems.push(divergence(&task.id(), info.error, &groups, &kinds).about_kinds(&kinds));
+            problems
+                .push(divergence(address, info.error, &groups, &kinds).about(json!({ "task": task.id() })));
             continue;
         }
         let checkpoints = if_there(task.checkpoints().await)?.unwrap_or_default();

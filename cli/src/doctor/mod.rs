@@ -10,7 +10,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use ponos::{WaitCause, Why};
+use ponos::{Listing, ObjectInfo, WaitCause, Why};
 use serde_json::{Value, json};
 
 use crate::times::millis;
@@ -208,12 +208,17 @@ pub(crate) fn server_down(reason: String, url: &str) -> Problem {
     Problem::new(Severity::Critical, "unreachable", reason, remedy).about(json!({ "type": kind }))
 }
 
-/// The problems of shards that do not answer.
-pub(crate) fn unreachable(shards: &[String]) -> Vec<Problem> {
-    let problem = |shard| {
+/// The problems that a listing shows: shards that do not answer, and parts that no program finds.
+pub(crate) fn of_listing(listing: &Listing) -> Vec<Problem> {
+    let unreachable = |shard| {
         let reason = format!("the shard {shard} does not answer, so its objects are missing");
         Problem::new(Severity::Critical, "unreachable", reason, "start it, or promote its replica")
             .about(json!({ "type": "server" }))
     };
-    shards.iter().map(problem).collect()
+    let orphaned = listing.orphans.iter().map(|orphan| {
+        let ObjectInfo { scope, name, kind, .. } = &orphan.object;
+        Problem::new(Severity::Critical, "parts_orphaned", orphan.reason(), orphan.remedy())
+            .about(json!({ "type": kind.as_str(), "scope": scope, "name": name }))
+    });
+    listing.unreachable.iter().map(unreachable).chain(orphaned).collect()
 }

@@ -2,9 +2,11 @@
 
 use std::time::Duration;
 
-use ponos::pool::{Handlers, Job, ScheduleOptions, TaskOptions, TaskState, When, Whose};
+use ponos::pool::{
+    Handlers, Job, KindOptions, PoolOptions, ScheduleOptions, TaskOptions, TaskState, When, Whose,
+};
 use ponos::stream::{ServeOptions, SinkOptions, Start};
-use ponos::{Delivery, Result};
+use ponos::{Delivery, Error, Result, StreamOptions};
 use ponos_test_support::until;
 use serde_json::{Value, json};
 
@@ -32,6 +34,56 @@ async fn the_doctor_lists_the_worst_first_and_its_exit_code_follows_the_cure() {
     assert_eq!([doctor(&site, "").0, doctor(&site, "--critical").0], [1, 0]);
     site.ok("delete mails --state dead --yes");
     assert_eq!(site.ok("doctor"), "nothing needs attention\n");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn parts_are_orphaned_only_when_both_copies_of_their_number_are_lost() -> Result<()> {
+    let site = Site::start().await;
+    let shop = site.client.scope("shop");
+    shop.pool_with("jobs", PoolOptions::default().parts(3)).await?.close().await;
+    let orders = shop.stream_with("orders", StreamOptions::default().parts(4)).await?;
+    orders.publish("paid", "").await?;
+    orders.close().await;
+    let delete = |pattern: &str| {
+        let script = "for _, key in ipairs(redis.call('KEYS', ARGV[1])) do redis.call('DEL', key) end";
+        let _ = site.server.command(&["EVAL", script, "0", pattern]);
+    };
+
+    delete("ponos:{shop#copy*");
+    assert_eq!(doctor(&site, ""), (0, json!([])));
+    delete("ponos:{shop}*");
+    let (code, problems) = doctor(&site, "");
+    assert_eq!(code, 1);
+    assert_eq!(column(&problems, "cause"), ["parts_orphaned"; 2]);
+    assert_eq!(column(&problems, "where"), ["shop/jobs", "shop/orders"]);
+    assert!(problems[1]["remedy"].as_str().unwrap().starts_with("open it once with parts=4"));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_command_that_the_doctor_gives_for_a_diverged_task_runs() -> Result<()> {
+    let site = Site::start().await;
+    let pool = site.client.pool("orders").await?;
+    let deploy = async |step: &'static str| {
+        let order = move |job: Job| async move {
+            job.step(step, || async { Ok::<_, Error>("".into()) }).await?;
+            job.sleep("rest", Duration::from_secs(3_600)).await
+        };
+        pool.work(Handlers::new().on("order", order).defaults("order", KindOptions::default().workflow()))
+            .await
+    };
+    let (worker, task) = (deploy("charge").await?, pool.enqueue("order", "").await?);
+    reaches(&task, TaskState::Waiting).await;
+    worker.close().await;
+    let _worker = deploy("pay").await?;
+    task.run_now().await?;
+    reaches(&task, TaskState::Diverged).await;
+
+    let (_, problems) = doctor(&site, "");
+    let (_, command) = problems[0]["remedy"].as_str().unwrap().split_once("ponos ").unwrap();
+    site.ok(&format!("{command} --yes"));
+    reaches(&task, TaskState::Waiting).await;
+    Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -138,7 +190,7 @@ async fn the_log_of_a_task_is_shown_and_a_long_payload_is_cut() -> Result<()> {
     let (site, pool) = mails().await;
     let handler = async |job: Job| {
         job.log("asked \x1b[2Jthe server").await?;
-        Err::<(), _>(ponos::Error::invalid("refused"))
+        Err::<(), _>(Error::invalid("refused"))
     };
     let _worker = pool.work(Handlers::new().on("send", handler)).await?;
     reaches(&pool.enqueue_with("send", "x".repeat(100_000), named("a")).await?, TaskState::Dead).await;

@@ -16,7 +16,7 @@ use ponos_model::map::value::Position;
 use ponos_model::{name, parts};
 use ponos_store::object::{Kind, Object};
 
-use super::{Ponos, Scope};
+use super::{Ponos, Scope, orphans};
 use crate::map::{Inspector, MapInfo, MapPage, ScanOptions, SetOptions};
 use crate::stream::DirectoryLink;
 
@@ -38,6 +38,7 @@ impl Ponos {
         let placed = |error: Error| error.at("client.objects", "");
         let _pass = self.enter().map_err(placed)?;
         let mut listing = self.inner.context.engine.objects().await.map_err(placed)?;
+        listing.orphans = orphans::find(&self.inner.context, &listing).await.map_err(placed)?;
         // By its parts, an object is also listed while the shard of its directory is down.
         for object in &mut listing.objects {
             object.scope = parts::owner_of(&object.scope).unwrap_or(&object.scope).to_owned();
@@ -159,9 +160,12 @@ impl Scope {
         if !client.engine.is_cluster() {
             return Ok(());
         }
-        for object in
-            self.client.objects().await?.objects.into_iter().filter(|object| object.scope == self.name)
-        {
+        let listing = self.client.objects().await?;
+        if let Some(orphan) = listing.orphans.iter().find(|orphan| orphan.object.scope == self.name) {
+            let (name, reason, remedy) = (quoted(&orphan.object.name), orphan.reason(), orphan.remedy());
+            return Err(Error::not_found(format!("{name} is incomplete: {reason}: {remedy}")));
+        }
+        for object in listing.objects.into_iter().filter(|object| object.scope == self.name) {
             let (scope, name) = (object.scope, object.name.clone());
             let is_lost = match object.kind {
                 ObjectKind::Pool => {

@@ -74,7 +74,7 @@ pub use whose::Whose;
 pub(crate) use worker::step_observer::ObservedStep;
 pub use worker::{Done, Handlers, Job, Next, Worker};
 
-pub(crate) use parts::{destroy, lost_directory, open};
+pub(crate) use parts::{destroy, lost_directory, open, stored_part_count};
 pub(crate) use shared::Shared;
 
 use std::sync::Arc;

@@ -1,7 +1,7 @@
 //! Pools and streams with parts: their creation, and shards that come back empty.
 #![allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
 
-use ponos::pool::PoolOptions;
+use ponos::pool::{PoolOptions, TaskOptions};
 use ponos::stream::{PublishOptions, SinkOptions};
 use ponos::{ErrorKind, Ponos, Result, StreamOptions};
 use ponos_test_support::{Cluster, RedisServer, STEADY, patient};
@@ -67,6 +67,36 @@ async fn the_first_dead_letter_of_each_life_creates_all_parts_of_its_stream() ->
         delete(&server, "ponos:{shop#?of3*}:s:dead:*");
     }
     Ok(())
+}
+
+#[tokio::test]
+#[ignore = "make ci: it runs several servers"]
+async fn parts_whose_number_is_lost_twice_stop_an_export_until_they_are_opened() -> Result<()> {
+    let cluster = Cluster::start(0, STEADY);
+    let open = async || Ok::<_, ponos::Error>(Ponos::open(&patient(&cluster.url())).await?.scope("shop"));
+    let with_parts = || PoolOptions::default().parts(6);
+    let pool = open().await?.pool_with("jobs", with_parts()).await?;
+    for number in 0..60 {
+        pool.enqueue_with("send", "", TaskOptions::default().key(number.to_string())).await?;
+    }
+    pool.close().await;
+    let has_number = |node: &&RedisServer| {
+        ["KEYS ponos:{shop}*", "KEYS ponos:{shop#copy*"].iter().any(|keys| node.run(keys).contains("jobs"))
+    };
+    for node in cluster.nodes.iter().filter(has_number) {
+        node.run("FLUSHALL");
+    }
+
+    let shop = open().await?;
+    let refusal = async || shop.export(&mut Vec::new()).await.unwrap_err().to_string();
+    assert!(refusal().await.contains("open it once with parts=6"));
+    shop.pool("jobs").await?.enqueue("send", "").await?;
+    assert!(refusal().await.contains("open it once with parts=6"));
+
+    shop.destroy_pool("jobs").await?;
+    let shop = open().await?;
+    assert!(shop.pool_with("jobs", with_parts()).await?.info().await?.kinds[0].queued > 0);
+    shop.export(&mut Vec::new()).await.map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -43,7 +43,7 @@ use tokio::sync::oneshot;
 
 pub use self::durability::{Durability, Persistence};
 pub use self::finding::{Finding, Severity};
-pub use self::object::{ImportOptions, Listing, ObjectInfo, ObjectKind, Transfer};
+pub use self::object::{ImportOptions, Listing, ObjectInfo, ObjectKind, Orphan, Transfer};
 pub use self::statement::Statement;
 pub use self::status::ClientStatus;
 use paged::{Cursor, EntryPage};

@@ -53,6 +53,36 @@ pub struct Listing {
     pub objects: Vec<ObjectInfo>,
     /// The addresses of a cluster's primaries that did not answer. Their objects are missing from the list.
     pub unreachable: Vec<String>,
+    /// The parts that no program finds by the name of their object.
+    #[doc(hidden)]
+    pub orphans: Vec<Orphan>,
+}
+
+/// Stored parts of a pool or stream that has lost their number.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Orphan {
+    /// The object that they belong to.
+    pub object: ObjectInfo,
+    /// How many parts it had.
+    pub parts: usize,
+}
+
+impl Orphan {
+    /// What has happened, without the name of the object.
+    #[must_use]
+    pub fn reason(&self) -> String {
+        format!("it had {} parts, and programs no longer find those that are left", self.parts)
+    }
+
+    /// What an operator can do.
+    #[must_use]
+    pub fn remedy(&self) -> String {
+        format!(
+            "open it once with parts={}; if a program has created it anew, first let that one run empty, and destroy it",
+            self.parts
+        )
+    }
 }
 
 /// The result of an export or an import.

@@ -10,7 +10,7 @@ mod routing;
 mod search;
 mod surveys;
 
-pub(crate) use opening::{destroy, lost_directory, open};
+pub(crate) use opening::{destroy, lost_directory, open, stored_part_count};
 
 use std::sync::Arc;
 

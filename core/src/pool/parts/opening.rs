@@ -144,6 +144,12 @@ pub(crate) async fn lost_directory(engine: &dyn Engine, id: &PoolId) -> Option<D
     copy_of_lost(is_free, async { read(&*link(engine, copy_of(id)).await?).await }).await
 }
 
+/// The number of parts that is stored under the name of a pool; 1 if there is no directory.
+#[boxed]
+pub(crate) async fn stored_part_count(engine: &dyn Engine, id: PoolId) -> Result<usize> {
+    Ok(read(&*link(engine, id).await?).await?.as_ref().map_or(1, Directory::count))
+}
+
 async fn open_parts(
     client: &ClientContext,
     id: &PoolId,

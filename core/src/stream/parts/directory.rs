@@ -43,7 +43,7 @@ impl DirectoryLink {
 
     /// What is stored there. An ordinary stream counts as one part.
     #[boxed]
-    pub(super) async fn read(&self) -> Result<Option<Directory>> {
+    pub(crate) async fn read(&self) -> Result<Option<Directory>> {
         let engine = &self.client.engine;
         let reading =
             async { engine.inspect_stream(self.id.clone(), Weak::<LocalStream>::new()).await?.tail().await };
