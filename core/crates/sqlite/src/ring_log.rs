@@ -235,7 +235,7 @@ fn shrink(sql: &Connection) -> rusqlite::Result<()> {
 }
 
 fn damaged(path: &Path, why: &str) -> Error {
-    let cure = "move its folder away, and start this peer again; it then gets its keys from the others";
+    let cure = "move its folder away, and start this peer again; it then has only the keys that other members give it";
     path_error(path, ErrorKind::Invalid, &format!("is damaged ({why}): {cure}"))
 }
 

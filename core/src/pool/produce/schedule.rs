@@ -194,6 +194,12 @@ impl ScheduleInfo {
 }
 
 impl Shared {
+    fn plan_first_run(&self, schedule: &mut Schedule, now: u64) -> Result<()> {
+        let rules = zones::zone(&schedule.zone, now)?.with_lead(self.engine.clock_lead(0));
+        schedule.plan(schedule.rule.next(now, &rules), &rules);
+        Ok(())
+    }
+
     /// Sets the schedules again that this program has declared, and the engine lacks.
     #[boxed]
     pub(crate) async fn restore_schedules(&self) -> Result<()> {
@@ -202,9 +208,7 @@ impl Shared {
             if self.get(&[key]).await?.pop().flatten().is_some() {
                 continue;
             }
-            let now = self.engine.now();
-            let rules = zones::zone(&schedule.zone, now)?.with_lead(self.engine.clock_lead(0));
-            schedule.plan(schedule.rule.next(now, &rules), &rules);
+            self.plan_first_run(&mut schedule, self.engine.now())?;
             match self.apply(Command::Declare(schedule.declare(version))).await {
                 // A newer program has been quicker.
                 Err(error) if error.kind() == ErrorKind::Conflict => continue,
@@ -315,7 +319,6 @@ impl Pool {
             let cron =
                 if let When::Cron(expression) = &when { Some(expression.clone().into()) } else { None };
             let rule = rule(when, clock_changes, now)?;
-            let rules = zones::zone(&zone, now)?.with_lead(self.shared.engine.clock_lead(0));
             let (name, template, body) =
                 (name.to_owned(), self.template(&new, false), task.stored().body(&new.payloads[0]));
             let mut schedule = Schedule {
@@ -333,7 +336,7 @@ impl Pool {
                 extras: extras(&declared_by, task),
                 outcomes: Vec::new(),
             };
-            schedule.plan(rule.next(now, &rules), &rules);
+            self.shared.plan_first_run(&mut schedule, now)?;
             let declare = schedule.declare(version);
             let part = match self.parts() {
                 Some(parted) => &parted.part_for_schedule(&schedule.name, task).await?,

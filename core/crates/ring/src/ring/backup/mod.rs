@@ -94,7 +94,9 @@ impl Ring {
         let copies = self.peer(|peer| peer.copies())?.unwrap_or_default();
         let mut seen = BTreeSet::new();
         while let Some(keys) = reader.next()? {
-            if !keys.iter().all(|key| seen.insert(key_in_ring(key, copies))) {
+            let expected_count = seen.len() + keys.len();
+            seen.extend(keys.iter().map(|key| key_in_ring(key, copies)));
+            if seen.len() < expected_count {
                 return Err(Error::invalid(format!(
                     "two stores of the export have one name and a key in common, and this ring would merge them: import into a ring with more copies: copies={copies}"
                 )));
