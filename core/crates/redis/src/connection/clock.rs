@@ -47,6 +47,11 @@ impl EngineClock {
         time::steady_ms().saturating_add_signed(self.offset.load(Ordering::Relaxed))
     }
 
+    /// The latest time that any client may have. One that has connected just after a jump goes by the server's clock.
+    pub(crate) fn latest(&self) -> u64 {
+        self.now() + self.note().map_or(0, |told| told.skew.min(0).unsigned_abs())
+    }
+
     /// How far it is ahead of both the server's clock and that of this machine. One of them alone may just be wrong.
     pub(crate) fn lead(&self) -> u64 {
         let of_server = self.note().map_or(0, |told| told.skew.max(0).unsigned_abs());
