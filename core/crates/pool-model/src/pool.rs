@@ -4,7 +4,7 @@
 //! [commands](command). [`keys`] and [`records`] are the stored format. The scripts in `lua/pool` are a copy of the machine.
 //!
 //! The machine decides what has to be atomic: which task starts next, and where. Clients decide the rest and send the result:
-//! the pause before a [`retry`], the ticks of a [`schedule`], the [`routes`] of keys, and whose lease has ended.
+//! the pause before a [`retry`], the ticks of a [schedule](produce::schedule), the [routes](worker::routes) of keys, and whose lease has ended.
 //!
 //! Times are milliseconds by the engine's clock. Only leases are measured by each worker's own monotonic clock.
 

@@ -1,6 +1,6 @@
 //! The ring's time: one clock for all deadlines, paced by the monotonic clocks of the members.
 //!
-//! Wall clocks give it its first value, by their median. After that it follows them only by [`SLEW_PERIOD_MS`], so a step of a wall clock
+//! Wall clocks give it its first value, by their median. After that it follows them only by `SLEW_PERIOD_MS`, so a step of a wall clock
 //! changes no duration. A peer that is behind catches up with the members. Clients and peers that join adopt the time, and never move it.
 
 use std::collections::{BTreeMap, BTreeSet};

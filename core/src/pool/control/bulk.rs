@@ -205,7 +205,7 @@ impl Pool {
 }
 
 impl Pool {
-    /// [Resumes](Task::resume) the tasks that are dead, parked or retrying, at most `most`, and returns how many.
+    /// [Resumes](crate::pool::Task::resume) the tasks that are dead, parked or retrying, at most `most`, and returns how many.
     ///
     /// *Errors*: `Invalid` for another state; `Closed`, `Timeout`, `Unavailable`. *Consistency*: not atomic; a task
     /// is skipped if it has changed meanwhile, or if its unique name is taken. *Cost*: that of [`Pool::tasks`], and one

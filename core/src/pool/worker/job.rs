@@ -48,7 +48,7 @@ impl Job {
         Self { _counted: None, ..self.clone() }
     }
 
-    /// The id of its task: see [`Task::id`].
+    /// The id of its task: see [`Task::id`](crate::pool::Task::id).
     #[must_use]
     pub fn id(&self) -> String {
         self.run.task.id.to_string()
@@ -84,7 +84,7 @@ impl Job {
         &self.run.task.spec.tenant
     }
 
-    /// Its [headers](TaskOptions::headers), sorted by name.
+    /// Its [headers](crate::pool::TaskOptions::headers), sorted by name.
     pub fn headers(&self) -> impl Iterator<Item = (&str, &[u8])> {
         self.run.options.headers.iter().map(|(name, value)| (name.as_str(), value.as_slice()))
     }
@@ -95,7 +95,7 @@ impl Job {
         self.run.options.headers.get(name).map(Vec::as_slice)
     }
 
-    /// The time until its [time limit](TaskOptions::time_limit) ends, if it has one.
+    /// The time until its [time limit](crate::pool::TaskOptions::time_limit) ends, if it has one.
     #[must_use]
     pub fn time_left(&self) -> Option<Duration> {
         self.run.call.deadline().map(|deadline| deadline.saturating_duration_since(time::now()))

@@ -1,6 +1,6 @@
 //! The rules of a pool with parts: several ordinary pools behind one name.
 //!
-//! This file says which part has a task. [`grant`] and [`balance`] divide a limit among the parts, and [`part_scheduler`] divides a worker.
+//! This file says which part has a task. [`grant`] and [`balance`] divide a limit among the parts, and the [`scheduler`] divides a worker.
 
 pub mod balance;
 pub mod grant;

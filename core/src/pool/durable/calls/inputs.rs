@@ -40,11 +40,11 @@ impl Runner {
 }
 
 impl Job {
-    /// The results of the tasks that it came [after](TaskOptions::after), or of its [batch](crate::pool::BatchOptions::then), in
+    /// The results of the tasks that it came [after](crate::pool::TaskOptions::after), or of its [batch](crate::pool::BatchOptions::then), in
     /// their order. That of a task that has failed or was cancelled is `None`.
     ///
-    /// *Errors*: `Fenced` if another worker owns the task now; `NotFound` if a result was not [kept](TaskOptions::keep_result) until this
-    /// task was added. *Cost*: one round trip; two with large results.
+    /// *Errors*: `Fenced` if another worker owns the task now; `NotFound` if a result was not [kept](crate::pool::TaskOptions::keep_result)
+    /// until this task was added. *Cost*: one round trip; two with large results.
     #[boxed]
     pub async fn results(&self) -> Result<Vec<Option<Bytes>>> {
         let results = self.retry_outages(|| self.runner.read_results(&self.run)).await;

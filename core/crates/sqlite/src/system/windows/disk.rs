@@ -24,7 +24,7 @@ const LONGEST_PLAIN_PATH_BYTES: usize = 128;
 /// Two boots are at least this far apart.
 const BOOT_TIME_STEP_MS: u64 = 10_000;
 
-pub(crate) struct Place {
+pub(crate) struct FileInfo {
     pub(crate) inode: u64,
     pub(crate) bytes: u64,
 }
@@ -42,14 +42,14 @@ fn prefix_of(path: &Path) -> Option<Prefix<'_>> {
     if let Component::Prefix(prefix) = path.components().next()? { Some(prefix.kind()) } else { None }
 }
 
-pub(crate) fn place_of(file: &Path) -> io::Result<Place> {
+pub(crate) fn file_info(file: &Path) -> io::Result<FileInfo> {
     // A handle without rights is in nobody's way.
     let file = OpenOptions::new().access_mode(0).open(file)?;
     let mut found = BY_HANDLE_FILE_INFORMATION::default();
     // SAFETY: the file is open, and the call fills such a struct.
     checked(unsafe { GetFileInformationByHandle(file.as_raw_handle(), &raw mut found) })?;
     let joined = |high: u32, low: u32| (u64::from(high) << u32::BITS) | u64::from(low);
-    Ok(Place {
+    Ok(FileInfo {
         inode: joined(found.nFileIndexHigh, found.nFileIndexLow),
         bytes: joined(found.nFileSizeHigh, found.nFileSizeLow),
     })
