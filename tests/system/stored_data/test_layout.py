@@ -20,6 +20,9 @@ MOMENTARY = {("i", "i"), ("i", "s"), ("t", "Y")}
 # The objects that `write.py` creates only from 0.4.0 on.
 NEWER_OBJECTS = {"session", "visit", "workflows", "spread"}
 
+# Those from 0.5.0 on.
+NEWEST_OBJECTS = {"declared", "metered"}
+
 
 def numbers(layout, text):
     """The numbers at the front of a value, and the rest. Times and random ids differ between runs."""
@@ -138,9 +141,13 @@ def all_written():
     return of_objects(fixture.written_by(sys.executable))
 
 
+def without(objects, keys):
+    return {key: value for key, value in keys.items() if objects.isdisjoint(key.split(":"))}
+
+
 @pytest.fixture(scope="module")
 def written(all_written):
-    return {key: value for key, value in all_written.items() if NEWER_OBJECTS.isdisjoint(key.split(":"))}
+    return without(NEWER_OBJECTS | NEWEST_OBJECTS, all_written)
 
 
 @pytest.mark.parametrize("kind", ["m", "s", "g", "p"], ids=["maps", "streams", "groups", "consumers"])
@@ -166,6 +173,12 @@ def test_a_pool_with_durable_functions_has_the_keys_of_format_4(written):
 
 
 def test_parts_and_workflows_have_the_keys_of_0_4_0(all_written):
-    saved = of_objects(fixture.load("0.4.0"))
+    saved, shared = of_objects(fixture.load("0.4.0")), without(NEWEST_OBJECTS, all_written)
+    assert shared.keys() == saved.keys()
+    assert pool_layout(shared) == pool_layout(saved)
+
+
+def test_declared_workflows_and_budgets_have_the_keys_of_0_5_0(all_written):
+    saved = of_objects(fixture.load("0.5.0"))
     assert all_written.keys() == saved.keys()
     assert pool_layout(all_written) == pool_layout(saved)

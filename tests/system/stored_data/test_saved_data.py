@@ -300,6 +300,63 @@ async def test_a_pool_and_a_stream_with_parts(client):
     assert values == {f"k{number}": [number, number + 6] for number in range(6)}
 
 
+@on_saved_data(since="0.5.0")
+async def test_a_workflow_replays_its_fixed_values_its_caught_error_and_its_message(client):
+    pool = await client.scope("shop").pool("declared", codec=ponos.json)
+    task = pool.task("t.order")
+    saved = await task.published("fixed")
+
+    async def order(job):
+        fixed = [await job.is_new("wrap"), await job.now("at"), await job.uuid("token")]
+        with pytest.raises(KeyError, match="no such card"):
+            await job.once("card", lambda: None, retries=0)
+        await job.wait("checkout")
+        return [fixed, await job.next_message("add"), await job.next_message("add")]
+
+    await task.notify_once("add", "pen again", "click-1")
+    await task.notify_once("add", "ink", "click-2")
+    await task.signal("checkout", None)
+    async with pool.work({"order": order}, defaults={"order": {"workflow": True}}):
+        assert await task.result() == [saved, "pen", "ink"]
+
+
+@on_saved_data(since="0.5.0")
+async def test_a_diverged_workflow_goes_on_with_its_old_code(client):
+    pool = await client.scope("shop").pool("declared", codec=ponos.json)
+    task = pool.task("t.edited")
+    assert (await task.info()).state == "diverged"
+
+    async def edited(job):
+        return [await job.once("charge", lambda: "charged again"), await job.wait("approval")]
+
+    await task.resume()
+    async with pool.work({"edited": edited}, defaults={"edited": {"workflow": True}}):
+        assert await task.result() == ["receipt", "ann"]
+
+
+@on_saved_data(since="0.5.0")
+async def test_output_a_budget_and_a_hold(client):
+    pool = await client.scope("shop").pool("metered", codec=ponos.json)
+    year = 365 * 86_400
+    [budget] = await pool.budgets()
+    assert (budget.name, budget.rate, budget.tenant_rate, budget.period) == ("tokens", 3_000, 1_000, year)
+    written = (await client.map("notes", codec=ponos.json))["written"]
+
+    async def answer(job):
+        await job.once("greet", lambda: job.output("greeted again"))
+        await job.output(await job.wait("name"))
+
+    task = pool.task("t:acme.answer")
+    await task.signal("name", "morning")
+    async with pool.work({"answer": answer, "refused": lambda job: "served"}):
+        assert [item.text async for item in task.watch_output()] == ["Good ", "morning"]
+        # A spend and a hold last a year at most, and saved data gets older.
+        if time.time() < written + year - 86_400:
+            assert (budget.used, (await pool.task("t.refused").why()).cause) == (125, "hold")
+        await pool.resume(kind="refused")
+        assert await pool.task("t.refused").result() == "served"
+
+
 @pytest.mark.parametrize("release", fixture.releases(sources.FIRST_WITH_SQL))
 def test_a_request_that_waits_in_postgres_becomes_its_task(release, tmp_path):
     with sources.postgres(release, tmp_path) as url, ponos.sync.open(url) as client:

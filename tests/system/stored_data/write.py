@@ -230,6 +230,60 @@ async def write_parts(client: Any) -> None:
         await stream.publish("t", number, key=f"k{number % 6}")
 
 
+async def write_declared(client: Any) -> None:
+    """What 0.5.0 has added to durable functions: the order and the fixed values of a workflow, divergence, and ids of messages."""
+    pool = await client.scope("shop").pool("declared", codec=ponos.json)
+
+    async def succeed() -> str:
+        return "receipt"
+
+    async def refuse() -> None:
+        raise KeyError("no such card")
+
+    async def order(job: Any) -> None:
+        await job.publish("fixed", [await job.is_new("wrap"), await job.now("at"), await job.uuid("token")])
+        with contextlib.suppress(KeyError):
+            await job.once("card", refuse, retries=0)
+        await job.wait("checkout")
+
+    def with_step(name: str) -> dict[str, Any]:
+        async def edited(job: Any) -> None:
+            await job.once(name, succeed)
+            await job.wait("approval")
+
+        return {"order": order, "edited": edited}
+
+    defaults = {kind: {"workflow": True} for kind in ("order", "edited")}
+    tasks = {kind: await pool.enqueue(kind, None, task_id=kind) for kind in defaults}
+    await tasks["order"].notify_once("add", "pen", "click-1")
+    async with pool.work(with_step("charge"), defaults=defaults):
+        for task in tasks.values():
+            await reach(task, "waiting")
+    await tasks["edited"].signal("approval", "ann")
+    async with pool.work(with_step("pay"), defaults=defaults):
+        await reach(tasks["edited"], "diverged")
+
+
+async def write_metered(client: Any) -> None:
+    """What 0.5.0 has added for slow APIs: output, a budget with a spend, and a hold."""
+    pool = await client.scope("shop").pool("metered", codec=ponos.json)
+
+    async def answer(job: Any) -> None:
+        await job.settle(await job.spend("tokens", 400), 125)
+        await job.once("greet", lambda: job.output("Good "))
+        await job.wait("name")
+
+    async def refused(job: Any) -> None:
+        await job.hold_kind(365 * DAY)
+
+    await pool.limit_budget("tokens", rate=3_000, tenant_rate=1_000, period=365 * DAY)
+    async with pool.work({"answer": answer, "refused": refused}):
+        await reach(await pool.enqueue("answer", None, task_id="answer", tenant="acme"), "waiting")
+        held = await pool.enqueue("refused", None, task_id="refused")
+        while (await held.why()).cause != "hold":
+            await asyncio.sleep(0.01)
+
+
 async def main(url: str) -> None:
     logging.disable(logging.ERROR)  # a handler fails on purpose
     client = await ponos.open(url)
@@ -243,6 +297,9 @@ async def main(url: str) -> None:
         await write_lifetimes(client)
         await write_workflows(client)
         await write_parts(client)
+    if hasattr(ponos, "many"):
+        await write_declared(client)
+        await write_metered(client)
     held = [await write_pool(client, notes)] if hasattr(client, "pool") else []
     held.append(await write_streams(client, notes))
     await notes.set("written", time.time())
