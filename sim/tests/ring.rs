@@ -2,6 +2,7 @@
 
 use ponos_sim::ring::case::Case;
 use ponos_sim::ring::command::SEEDS;
+use ponos_sim::ring::fault::Fault;
 use ponos_sim::ring::run::{Report, Story, run};
 
 const TEN_MINUTES: u64 = 600_000;
@@ -74,6 +75,17 @@ fn no_promise_breaks_where_mistakes_show() {
             report.broken
         );
     }
+}
+
+#[test]
+fn a_peer_that_wakes_to_old_heartbeats_begins_no_ring_with_their_time() {
+    let faults = vec![
+        (500, Fault::Loss(50, 3_000)),
+        (2_923, Fault::Pause(2, 90_000)),
+        (56_046, Fault::Split(vec![2, 3, 4], 90_000)),
+    ];
+    let report = run(&Case { faults, active: 101_250, ..Case::new(107, 600_000) }, Story::default());
+    assert!(report.broken.is_empty(), "{:#?}", report.broken);
 }
 
 #[test]

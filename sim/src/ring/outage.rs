@@ -45,8 +45,8 @@ pub struct Stall {
     pub call: u64,
     /// How many owners it needs.
     pub level: Level,
-    /// Its support at its start and at its end.
-    pub support: [Support; 2],
+    /// Its support at its start, in each view that its peer has taken meanwhile, and at its end.
+    pub support: Vec<Support>,
 }
 
 impl World {
@@ -71,5 +71,15 @@ impl World {
             (peer.view()?.id() == view.id() && peer.may_answer(partition)).then_some((owner, seat))
         };
         Some(Support { able: owners.all().filter_map(able).collect(), owners })
+    }
+
+    /// The same just after a change of the view. It counts all owners that run, because they cannot be in that view yet.
+    pub(super) fn support_in_new_view(&self, seat: usize, key: u64) -> Option<Support> {
+        let Support { owners, .. } = self.support(seat, key)?;
+        let running = |owner: PeerId| {
+            let seat = *self.lives.get(&owner)?;
+            self.seats[seat].peer.as_ref().filter(|peer| peer.id() == owner).map(|_| (owner, seat))
+        };
+        Some(Support { able: owners.all().filter_map(running).collect(), owners })
     }
 }

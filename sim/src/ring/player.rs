@@ -31,8 +31,8 @@ const LATER: u64 = 500;
 pub(super) struct Players {
     chance: Chance,
     keys: u64,
-    /// Who waits for which call, and the support that it had at its start.
-    waits: BTreeMap<u64, (usize, Option<Support>)>,
+    /// Who waits for which call, and the support that it has had so far; none if it began without owners.
+    waits: BTreeMap<u64, (usize, Option<Vec<Support>>)>,
     /// The version that somebody has seen last, of each key.
     seen: BTreeMap<u64, Version>,
     /// Those of all values, of keys with several.
@@ -163,7 +163,7 @@ impl World {
         let id = self.history.calls.len() as u64 + 1;
         let (began, outcome) = (self.now, Outcome::Unknown);
         self.history.calls.push(Call { id, client, seat, key, act, began, ended: None, view: 0, outcome });
-        self.players.waits.insert(id, (client, self.support(seat, key)));
+        self.players.waits.insert(id, (client, self.support(seat, key).map(|support| vec![support])));
         let (level, sloppy) = self.level(key, act);
         let options = Options { level, sloppy, patience: PATIENCE };
         self.at(self.now + PATIENCE + LATER, Event::GiveUp(id));
@@ -175,8 +175,19 @@ impl World {
         id
     }
 
+    /// Notes the owners that the open calls of a seat have in its new view. A view may give a key to a member that has just died.
+    pub(super) fn note_new_view(&mut self, seat: usize) {
+        for id in self.players.waits.keys().copied().collect::<Vec<_>>() {
+            let call = &self.history.calls[id as usize - 1];
+            let support = self.support_in_new_view(seat, call.key).filter(|_| call.seat == seat);
+            if let Some((_, Some(so_far))) = self.players.waits.get_mut(&id) {
+                so_far.extend(support);
+            }
+        }
+    }
+
     /// Notes what the invariants need to know of the moment of an answer.
-    fn note_answer(&mut self, call: u64, at_start: Option<Support>, result: &Result<Done, Unmet>) {
+    fn note_answer(&mut self, call: u64, so_far: Option<Vec<Support>>, result: &Result<Done, Unmet>) {
         let Call { seat, key, act, began, .. } = self.history.calls[call as usize - 1];
         let reported = self.history.reported.get(&self.seats[seat].life);
         if reported.is_some_and(|lost| lost.contains(&self.rules.sizes.partition(&name(key)))) {
@@ -190,9 +201,10 @@ impl World {
         // A page needs the owners of other partitions too.
         if (has_failed || self.now > began + BOUND)
             && !matches!(act, Act::Look(_))
-            && let Some(support) = at_start.zip(self.support(seat, key))
+            && let Some((mut support, at_end)) = so_far.zip(self.support(seat, key))
         {
-            self.history.stalls.push(Stall { call, level: self.level(key, act).0, support: support.into() });
+            support.push(at_end);
+            self.history.stalls.push(Stall { call, level: self.level(key, act).0, support });
         }
     }
 

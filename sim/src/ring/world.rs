@@ -369,7 +369,11 @@ impl World {
         if let Some(view) = view.as_ref().filter(|_| before.is_none()) {
             self.history.reported.entry(life).or_default().extend(view.losses().keys());
         }
-        if let Some(view) = view.filter(|view| before != Some(view.id()))
+        let new_view = view.filter(|view| before != Some(view.id()));
+        if new_view.is_some() {
+            self.note_new_view(seat);
+        }
+        if let Some(view) = new_view
             && self.history.turned(life, &view)
         {
             self.history.view_times.push(now);

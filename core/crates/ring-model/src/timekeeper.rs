@@ -63,6 +63,8 @@ pub struct SavedClocks {
     pub now: Now,
     /// The wall clock at that moment.
     pub wall: u64,
+    /// How far [`Now::here`] has gone on since the ring's time and the wall clock were saved, in processes that had only a guess.
+    pub guessed_ms: u64,
     /// See [`Timekeeper::follows_wall`].
     pub follows_wall: bool,
 }
@@ -200,10 +202,12 @@ impl Timekeeper {
     /// For the disk. A guess is not saved.
     #[must_use]
     pub fn to_save(&self) -> SavedClocks {
+        let now = self.now();
         let current =
-            SavedClocks { now: self.now(), wall: self.machine().wall, follows_wall: self.follows_wall };
+            SavedClocks { now, wall: self.machine().wall, guessed_ms: 0, follows_wall: self.follows_wall };
         self.saved.map_or(current, |saved| SavedClocks {
-            now: Now { here: current.now.here, ..saved.now },
+            now: Now { here: now.here, ..saved.now },
+            guessed_ms: saved.guessed_ms + now.here.saturating_sub(saved.now.here),
             ..saved
         })
     }
@@ -253,7 +257,9 @@ impl Timekeeper {
     /// Moves the time in either direction. After a restart, the time in which the peer was down counts for its own clock too.
     fn guess(&mut self, offset: i64) {
         if let Some(saved) = self.saved {
-            let here = self.at(offset).saturating_sub(saved.now.time) + saved.now.here;
+            // An earlier process may have counted a part of that time.
+            let uncounted = self.at(offset).saturating_sub(saved.now.time).saturating_sub(saved.guessed_ms);
+            let here = saved.now.here + uncounted;
             self.here_offset = self.here_offset.max(difference(here, self.machine().here));
         }
         self.time_offset = offset;
@@ -337,3 +343,7 @@ impl Timekeeper {
         }
     }
 }
+
+#[cfg(test)]
+#[path = "timekeeper_tests.rs"]
+mod tests;

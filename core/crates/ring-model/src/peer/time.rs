@@ -171,12 +171,20 @@ impl Peer {
                 self.timekeeper.slew(&view.members(), self.rules.is_client);
             }
             Some(view) if !self.rules.is_client => self.agree_on_time(&view),
-            None if !self.timekeeper.is_set() && !self.has_heard_of_ring() => {
-                self.timekeeper.guess_median(|_| true);
-            }
+            None if !self.has_heard_of_ring() => self.guess_time_of_new_ring(),
             _ => {}
         }
         self.read_clocks();
+    }
+
+    fn guess_time_of_new_ring(&mut self) {
+        // It may have its time from a late heartbeat, of a ring that it has never reached. A client begins no ring with that.
+        if !self.rules.is_client {
+            self.timekeeper.unset();
+        }
+        if !self.timekeeper.is_set() {
+            self.timekeeper.guess_median(|_| true);
+        }
     }
 
     fn has_heard_of_ring(&self) -> bool {

@@ -269,6 +269,8 @@ struct StoredState {
     horizon: u64,
     #[prost(fixed64, tag = "23")]
     file_id: u64,
+    #[prost(uint64, tag = "24")]
+    guessed_ms: u64,
 }
 
 impl From<State> for StoredState {
@@ -282,6 +284,7 @@ impl From<State> for StoredState {
             here: state.clocks.now.here,
             time: state.clocks.now.time,
             wall: state.clocks.wall,
+            guessed_ms: state.clocks.guessed_ms,
             follows_wall: state.clocks.follows_wall,
             ceiling: state.ceiling.number(),
             view: state.view.map(|view| (&*view).into()),
@@ -314,7 +317,12 @@ impl StoredState {
             },
             is_stale: self.is_stale,
             file_id: self.file_id,
-            clocks: SavedClocks { now, wall: self.wall, follows_wall: self.follows_wall },
+            clocks: SavedClocks {
+                now,
+                wall: self.wall,
+                guessed_ms: self.guessed_ms,
+                follows_wall: self.follows_wall,
+            },
             ceiling: Stamp::from_number(self.ceiling),
             view: read_all(self.view, frame::View::read)?.map(Arc::new),
             voter: Voter { promised: vote.ballot()?, agreed: vote.agreed()? },
