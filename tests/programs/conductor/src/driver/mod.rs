@@ -179,7 +179,18 @@ impl Driver {
                 _ => {}
             }
         }
-        done.map_err(|what| format!("the {} driver {what}", self.language.name()))
+        match done {
+            Ok(outcome) => Ok(outcome),
+            Err(what) => Err(format!("the {} driver {what}{}", self.language.name(), self.exit_note().await)),
+        }
+    }
+
+    /// How its process has ended, if it has. A crash may print nothing.
+    async fn exit_note(&mut self) -> String {
+        match tokio::time::timeout(WORTH_WAITING, self.child.wait()).await {
+            Ok(Ok(status)) => format!(" ({status})"),
+            _ => String::new(),
+        }
     }
 
     /// Begins a call whose answer another step waits for.
