@@ -354,7 +354,7 @@ fn doc_marks(attributes: &[Attribute]) -> Vec<(String, Option<String>)> {
     marks
 }
 
-fn is_hidden(attributes: &[Attribute]) -> bool {
+pub(crate) fn is_hidden(attributes: &[Attribute]) -> bool {
     doc_marks(attributes).iter().any(|(name, _)| name == "hidden")
 }
 

@@ -7,7 +7,7 @@ use std::path::Path;
 use quote::ToTokens;
 use syn::{Fields, Item, UseTree, Visibility};
 
-use crate::read::docs;
+use crate::read::{docs, is_hidden};
 use crate::surface::{Choice, Member, Members, Record, Surface, Union, snake};
 
 /// A record that the description names.
@@ -162,7 +162,7 @@ pub(crate) fn members(fields: &Fields) -> Members {
         kind: field.ty.to_token_stream().to_string().replace(' ', ""),
         docs: docs(&field.attrs),
     };
-    Members(fields.iter().map(member).collect())
+    Members(fields.iter().filter(|field| !is_hidden(&field.attrs)).map(member).collect())
 }
 
 /// One of several: each with the word that says which it is.
