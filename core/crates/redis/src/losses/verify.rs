@@ -122,28 +122,20 @@ async fn of_pool(link: &Link, records: &[u8], mark: Mark) -> Result<Standing> {
 pub(super) struct DelayedEvent {
     /// As `lua/stream/publish.lua` stores it.
     member: Vec<u8>,
-    /// It is not appended before this time of the engine.
+    /// It is not appended before this time.
     earliest: u64,
-    /// The same moment by the steady clock, because the client may have had a wrong time then.
-    earliest_steady: u64,
     process: Option<u64>,
 }
 
 impl DelayedEvent {
     pub(super) fn new(link: &Link, item: &Item) -> Self {
         let id = item.dedup.as_bytes();
-        let timeout = time::whole_ms(link.servers.timeout());
-        let earliest = |now: u64| now.saturating_sub(timeout).saturating_add(item.delay);
+        let sent = link.now().saturating_sub(time::whole_ms(link.servers.timeout()));
         Self {
             member: [&(id.len() as u16).to_be_bytes(), id, item.record.packed()].concat(),
-            earliest: earliest(link.now()),
-            earliest_steady: earliest(time::steady_ms()),
+            earliest: sent.saturating_add(item.delay),
             process: link.process(),
         }
-    }
-
-    fn may_be_due(&self, link: &Link) -> bool {
-        link.servers.clock.latest() >= self.earliest || time::steady_ms() >= self.earliest_steady
     }
 
     pub(super) async fn verify(&self, link: &Link, keys: &Keys) -> Result<Standing> {
@@ -151,7 +143,9 @@ impl DelayedEvent {
         let score = link.read_in_time(Cmd::zscore(keys.delayed(), &self.member[..])).await?;
         Ok(match score {
             // It was appended, or a program has purged the stream.
-            Value::Nil if self.may_be_due(link) || link.process() == self.process => Standing::Deleted,
+            Value::Nil if link.servers.clock.latest() >= self.earliest || link.process() == self.process => {
+                Standing::Deleted
+            }
             Value::Nil => Standing::Lost,
             _ => Standing::Kept,
         })
