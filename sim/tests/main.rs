@@ -9,6 +9,7 @@ mod handlers;
 mod idle;
 mod late_writes;
 mod lifetimes;
+mod loss_warnings;
 mod metered;
 mod pool_parts;
 mod reports;

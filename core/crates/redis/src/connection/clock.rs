@@ -47,11 +47,6 @@ impl EngineClock {
         time::steady_ms().saturating_add_signed(self.offset.load(Ordering::Relaxed))
     }
 
-    /// The latest time that any client may have. One that has connected just after a jump goes by the server's clock.
-    pub(crate) fn latest(&self) -> u64 {
-        self.now() + self.note().map_or(0, |told| told.skew.min(0).unsigned_abs())
-    }
-
     /// How far it is ahead of both the server's clock and that of this machine. One of them alone may just be wrong.
     pub(crate) fn lead(&self) -> u64 {
         let of_server = self.note().map_or(0, |told| told.skew.max(0).unsigned_abs());
@@ -148,7 +143,7 @@ fn write_note(key: &[u8], told: Told) -> Cmd {
 }
 
 /// What `TIME` says, in milliseconds.
-fn wall_ms(answer: &Value) -> Result<u64> {
+pub(crate) fn wall_ms(answer: &Value) -> Result<u64> {
     if let Value::Array(parts) = answer
         && let [seconds, micros] = &parts[..]
         && let Some((seconds, micros)) = number(seconds).zip(number(micros))

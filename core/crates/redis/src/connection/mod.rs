@@ -6,7 +6,7 @@
 //! `subscriptions` keeps channels subscribed, and `pubsub` hands out their messages. `barrier` waits for replicas.
 //! `fence` keeps the writes of a lost connection from arriving after their retries.
 
-mod clock;
+pub(crate) mod clock;
 mod cluster_view;
 mod connector;
 mod durability;

@@ -10,6 +10,7 @@ use redis::Cmd;
 
 use crate::codec;
 use crate::codec::answer::{log_message, number, parts};
+use crate::connection::clock::wall_ms;
 use crate::connection::link::Link;
 use crate::names::{self, MapKeys, StreamKeys};
 use crate::resp::Value;
@@ -117,6 +118,10 @@ async fn of_pool(link: &Link, records: &[u8], mark: Mark) -> Result<Standing> {
     })
 }
 
+async fn server_time(link: &Link) -> Result<u64> {
+    wall_ms(&link.read_in_time(redis::cmd("TIME")).await?)
+}
+
 /// An event that was published for later. It has no number yet, so it is looked up.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct DelayedEvent {
@@ -143,9 +148,9 @@ impl DelayedEvent {
         let score = link.read_in_time(Cmd::zscore(keys.delayed(), &self.member[..])).await?;
         Ok(match score {
             // It was appended, or a program has purged the stream.
-            Value::Nil if link.servers.clock.latest() >= self.earliest || link.process() == self.process => {
-                Standing::Deleted
-            }
+            Value::Nil if link.now() >= self.earliest || link.process() == self.process => Standing::Deleted,
+            // A client that has connected just after a jump goes by the server's clock, and may have appended it.
+            Value::Nil if server_time(link).await? >= self.earliest => Standing::Deleted,
             Value::Nil => Standing::Lost,
             _ => Standing::Kept,
         })
