@@ -72,7 +72,8 @@ async fn the_command_that_the_doctor_gives_for_a_diverged_task_runs() -> Result<
         pool.work(Handlers::new().on("order", order).defaults("order", KindOptions::default().workflow()))
             .await
     };
-    let (worker, task) = (deploy("charge").await?, pool.enqueue("order", "").await?);
+    let worker = deploy("charge").await?;
+    let task = pool.enqueue("order", "").await?;
     reaches(&task, TaskState::Waiting).await;
     worker.close().await;
     let _worker = deploy("pay").await?;

@@ -173,7 +173,8 @@ def test_a_pool_with_durable_functions_has_the_keys_of_format_4(written):
 
 
 def test_parts_and_workflows_have_the_keys_of_0_4_0(all_written):
-    saved, shared = of_objects(fixture.load("0.4.0")), without(NEWEST_OBJECTS, all_written)
+    saved = of_objects(fixture.load("0.4.0"))
+    shared = without(NEWEST_OBJECTS, all_written)
     assert shared.keys() == saved.keys()
     assert pool_layout(shared) == pool_layout(saved)
 
