@@ -32,7 +32,8 @@ async fn open(net: &Net, client: usize) -> Stream {
 fn a_delayed_event_that_another_client_has_released_early_is_not_lost() {
     let faults = [(JUMP_AT_MS, Fault::Clock(HOUR_MS)), (RESTART_AT_MS, Fault::Restart(0))];
     stage(1, 2, &faults, async |net| {
-        let (log, began) = (Log::capture(), Instant::now());
+        let log = Log::capture();
+        let began = Instant::now();
         let stream = open(&net, 0).await;
         sleep_until(began + Duration::from_millis(JUMP_AT_MS + 10)).await;
         // It connects just after the jump, so it is an hour ahead until the first client has told it.

@@ -44,14 +44,10 @@ async fn parts_are_orphaned_only_when_both_copies_of_their_number_are_lost() -> 
     let orders = shop.stream_with("orders", StreamOptions::default().parts(4)).await?;
     orders.publish("paid", "").await?;
     orders.close().await;
-    let delete = |pattern: &str| {
-        let script = "for _, key in ipairs(redis.call('KEYS', ARGV[1])) do redis.call('DEL', key) end";
-        let _ = site.server.command(&["EVAL", script, "0", pattern]);
-    };
 
-    delete("ponos:{shop#copy*");
+    site.server.delete_keys("ponos:{shop#copy*");
     assert_eq!(doctor(&site, ""), (0, json!([])));
-    delete("ponos:{shop}*");
+    site.server.delete_keys("ponos:{shop}*");
     let (code, problems) = doctor(&site, "");
     assert_eq!(code, 1);
     assert_eq!(column(&problems, "cause"), ["parts_orphaned"; 2]);

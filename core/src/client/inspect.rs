@@ -162,7 +162,9 @@ impl Scope {
         }
         let listing = self.client.objects().await?;
         if let Some(orphan) = listing.orphans.iter().find(|orphan| orphan.object.scope == self.name) {
-            let (name, reason, remedy) = (quoted(&orphan.object.name), orphan.reason(), orphan.remedy());
+            let name = quoted(&orphan.object.name);
+            let reason = orphan.reason();
+            let remedy = orphan.remedy();
             return Err(Error::not_found(format!("{name} is incomplete: {reason}: {remedy}")));
         }
         for object in listing.objects.into_iter().filter(|object| object.scope == self.name) {

@@ -25,7 +25,7 @@ pub(super) async fn find(client: &ClientContext, listing: &Listing) -> Result<Ve
     for suspect in suspects(listing) {
         let reading = parts_by_name(client, &suspect.object);
         let stored = time::within(time::after(client.timeout), "reading the number of parts", reading).await;
-        // A directory that cannot be read is reported by whoever opens it.
+        // If the directory cannot be read, the doctor's survey reports the object as `unreadable`.
         if stored.is_ok_and(|stored| stored != suspect.parts) {
             orphans.push(suspect);
         }
@@ -59,7 +59,7 @@ fn suspects(listing: &Listing) -> Vec<Orphan> {
 
 /// The number of parts that a program gets if it opens the object by its name alone.
 async fn parts_by_name(client: &ClientContext, object: &ObjectInfo) -> Result<usize> {
-    let (scope, name) = (object.scope.clone(), object.name.clone());
+    let ObjectInfo { scope, name, .. } = object.clone();
     if object.kind == ObjectKind::Pool {
         return crate::pool::stored_part_count(&*client.engine, PoolId { scope, name }).await;
     }

@@ -19,11 +19,6 @@ async fn is_whole(client: &Ponos) -> Result<bool> {
     Ok(!is_named)
 }
 
-fn delete(server: &RedisServer, pattern: &str) {
-    let script = "for _, key in ipairs(redis.call('KEYS', ARGV[1])) do redis.call('DEL', key) end";
-    let _ = server.command(&["EVAL", script, "0", pattern]);
-}
-
 #[tokio::test]
 async fn a_user_without_rights_on_the_parts_creates_nothing() -> Result<()> {
     let server = RedisServer::start();
@@ -47,9 +42,9 @@ async fn a_pool_whose_creator_was_killed_has_lost_nothing() -> Result<()> {
     let server = RedisServer::start();
     let client = Ponos::open(&patient(&server.url())).await?;
     client.scope("shop").pool_with("jobs", PoolOptions::default().parts(3)).await?.close().await;
-    delete(&server, "ponos:{shop#1of3*");
+    server.delete_keys("ponos:{shop#1of3*");
     assert!(!is_whole(&client).await?);
-    delete(&server, "ponos:{shop#copy*");
+    server.delete_keys("ponos:{shop#copy*");
     assert!(is_whole(&client).await?);
     Ok(())
 }
@@ -64,7 +59,7 @@ async fn the_first_dead_letter_of_each_life_creates_all_parts_of_its_stream() ->
         orders.publish_with("paid", "", PublishOptions::default().key("ann")).await?;
         sink.next().await.unwrap()?.event().unwrap().term("no such account").await?;
         assert!(is_whole(&client).await?);
-        delete(&server, "ponos:{shop#?of3*}:s:dead:*");
+        server.delete_keys("ponos:{shop#?of3*}:s:dead:*");
     }
     Ok(())
 }

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use ponos::model::ring::PeerId;
 use ponos::model::ring::membership::quorum::{Level, Owners};
+use ponos::model::ring::peer::Peer;
 
 use super::player::name;
 use super::world::World;
@@ -65,9 +66,7 @@ impl World {
         }
         let owners = Owners::of(view, partition);
         let able = |owner: PeerId| {
-            let seat = *self.lives.get(&owner)?;
-            let peer =
-                self.seats[seat].peer.as_ref().filter(|peer| peer.id() == owner && !peer.is_restoring())?;
+            let (seat, peer) = self.running_peer(owner).filter(|(_, peer)| !peer.is_restoring())?;
             (peer.view()?.id() == view.id() && peer.may_answer(partition)).then_some((owner, seat))
         };
         Some(Support { able: owners.all().filter_map(able).collect(), owners })
@@ -76,10 +75,13 @@ impl World {
     /// The same just after a change of the view. It counts all owners that run, because they cannot be in that view yet.
     pub(super) fn support_in_new_view(&self, seat: usize, key: u64) -> Option<Support> {
         let Support { owners, .. } = self.support(seat, key)?;
-        let running = |owner: PeerId| {
-            let seat = *self.lives.get(&owner)?;
-            self.seats[seat].peer.as_ref().filter(|peer| peer.id() == owner).map(|_| (owner, seat))
-        };
+        let running = |owner: PeerId| self.running_peer(owner).map(|(seat, _)| (owner, seat));
         Some(Support { able: owners.all().filter_map(running).collect(), owners })
+    }
+
+    /// The peer with this id and its seat, if it still runs.
+    fn running_peer(&self, id: PeerId) -> Option<(usize, &Peer)> {
+        let seat = *self.lives.get(&id)?;
+        Some((seat, self.seats[seat].peer.as_ref().filter(|peer| peer.id() == id)?))
     }
 }

@@ -179,7 +179,10 @@ impl World {
     pub(super) fn note_new_view(&mut self, seat: usize) {
         for id in self.players.waits.keys().copied().collect::<Vec<_>>() {
             let call = &self.history.calls[id as usize - 1];
-            let support = self.support_in_new_view(seat, call.key).filter(|_| call.seat == seat);
+            if call.seat != seat {
+                continue;
+            }
+            let support = self.support_in_new_view(seat, call.key);
             if let Some((_, Some(so_far))) = self.players.waits.get_mut(&id) {
                 so_far.extend(support);
             }

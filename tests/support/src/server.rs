@@ -154,6 +154,12 @@ impl RedisServer {
         answer
     }
 
+    /// Deletes all keys that match a pattern of `KEYS`.
+    pub fn delete_keys(&self, pattern: &str) {
+        let script = "for _, key in ipairs(redis.call('KEYS', ARGV[1])) do redis.call('DEL', key) end";
+        let _ = self.command(&["EVAL", script, "0", pattern]);
+    }
+
     fn try_command(&self, words: &[&str]) -> Option<String> {
         let mut stream = TcpStream::connect(("127.0.0.1", self.port)).ok()?;
         stream.set_read_timeout(Some(PATIENCE)).ok()?;

@@ -37,7 +37,7 @@
 //! - **An id names a memory, not a process.** Who comes back without its records is another member, which has to get them first. A disk
 //!   is such a memory.
 //! - **Members say to all others that they are there** ([`liveness`]), and which layout they have synced. Above some 100 peers SWIM costs
-//!   less; it would only replace what `company` knows.
+//!   less; it would only replace what `liveness` knows.
 //! - **Reads ask as few owners as are enough**, and the others only when one of them is late ([`membership::quorum::Owners::few`]).
 //!   While partitions move, those that own a key in both layouts are asked first: so a call costs hardly more than before.
 //!   Slow ones ([`delay`]) come last.

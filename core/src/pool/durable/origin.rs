@@ -59,7 +59,10 @@ impl Job {
     /// Refuses a checkpoint inside a step of a workflow. A replay skips the step, so it would lack this call, and diverge.
     #[doc(hidden)]
     pub fn check_outside_steps(&self, origin: Origin, name: &str) -> Result<()> {
-        let (Origin::Step(outer), true) = (origin, self.is_workflow()) else { return Ok(()) };
+        let Origin::Step(outer) = origin else { return Ok(()) };
+        if !self.is_workflow() {
+            return Ok(());
+        }
         let is_outer = |(call, _): &(CallId, SmolStr)| outer == Try { fence: self.fence(), call: *call };
         // A task that a step has started may outlive that step, and is then a branch like any other.
         let Some((_, step)) = self.running_tries().into_iter().find(is_outer) else { return Ok(()) };
