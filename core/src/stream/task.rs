@@ -252,6 +252,8 @@ impl Task {
             return Ok(());
         }
         (self.look, self.doubt) = (true, true);
+        // It may have read further than it has heard, and those events may be lost.
+        self.scan = Scan::default();
         let common = match (self.seen.at.generation, last.generation) {
             (0, _) | (_, 0) => None,
             // The group says where to go on, so this only sizes the gap.
@@ -259,7 +261,6 @@ impl Task {
         };
         // The end of an incarnation is reported when it has joined the next.
         if let history::Transition::Back(gap) = self.seen.enter_generation(common, last.generation) {
-            self.scan = Scan::default();
             self.forget_partitions();
             self.withdraw_unconfirmed();
             self.buffer.with(|contents| contents.gaps_and_deletions.push_back(Item::Gap(gap)));

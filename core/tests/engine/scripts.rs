@@ -14,7 +14,6 @@ use std::time::Duration;
 use bytes::Bytes;
 use ponos::Result;
 use ponos::engine::redis::Redis;
-use ponos::engine::stream::{StreamId, StreamListener};
 use ponos::engine::{Engine, MapEngine, MapId, Request, Sink, Source, Verdict};
 use ponos::model::map::change::Batch;
 use ponos::model::map::entries::Entries;
@@ -22,10 +21,7 @@ use ponos::model::map::op::{Condition, Context, Op};
 use ponos::model::map::txn::{self, Txn, Write};
 use ponos::model::map::value::{Key, Position, Shape};
 use ponos::model::op_id::OpId;
-use ponos::model::stream::group::{self, Answer, Taking};
-use ponos::model::stream::record::{self, EventId};
-use ponos::model::stream::settings::Start;
-use ponos_test_support::{RedisServer, patient};
+use ponos_test_support::RedisServer;
 
 const OPERATIONS: usize = 100_000;
 const BATCH: usize = 128;
@@ -108,54 +104,6 @@ async fn a_write_that_knows_of_more_than_there_is_begins_a_generation() -> Resul
         engine.close().await?;
     }
     Ok(())
-}
-
-/// The server has older data than who wants to take events has heard of: those with the same numbers are yet to come.
-#[tokio::test]
-async fn nobody_takes_events_that_the_server_has_lost() -> Result<()> {
-    let server = RedisServer::start();
-    let stream = ponos::Ponos::open(&patient(&server.url())).await?.stream("s").await?;
-    stream.publish("t", "1").await?;
-    let last = stream.publish("t", "2").await?;
-    let lost = EventId { generation: last.generation + 1, ..last };
-    let id = StreamId { scope: "s".into(), name: "s".into(), codec: "bytes".into() };
-    for (heard, to, taken) in [(last, 3, false), (lost, 2, false), (EventId::default(), 2, true)] {
-        let sink: Arc<dyn StreamListener> = Arc::new(Follows(heard));
-        let engine = connect(&server).await?;
-        let link = engine.stream(id.clone(), Arc::downgrade(&sink)).await?;
-        let member = link
-            .join("g".into(), ponos::model::stream::settings::Settings::default(), Start::First)
-            .await?
-            .member("g", &ponos::model::stream::settings::Settings::default())?;
-        let taking = Taking { to, fresh: vec![(1, to)], ..Taking::default() };
-        let answer = member.apply(group::Request::Take(vec![taking])).await?;
-        assert_eq!(answer == Answer::Done, taken, "{answer:?} to who has heard of {heard}");
-        engine.close().await?;
-    }
-    Ok(())
-}
-
-/// A sink that has heard of events up to this one.
-struct Follows(EventId);
-
-impl StreamListener for Follows {
-    fn last(&self) -> EventId {
-        self.0
-    }
-
-    fn appended(&self, _batch: &record::Batch) {}
-
-    fn grown(&self, _last: EventId) {}
-
-    fn removed(&self, _id: EventId) {}
-
-    fn delayed(&self, _due: u64) {}
-
-    fn group_changed(&self, _group: &str) {}
-
-    fn lost(&self) {}
-
-    fn restored(&self) {}
 }
 
 /// A sink that has heard of changes up to this one.

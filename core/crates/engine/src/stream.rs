@@ -203,6 +203,11 @@ pub trait GroupEngine: Send + Sync {
 
     /// Does what the consumer asks for.
     fn apply(&self, request: group::Request) -> Reply<'_, Answer>;
+
+    /// Takes events, if the stream has them and is still in the `generation` in which the consumer has chosen them.
+    ///
+    /// After a loss, other events get the same numbers. They may have other keys and topics, so the choice no longer holds.
+    fn take(&self, generation: u64, partitions: Vec<group::Taking>) -> Reply<'_, Answer>;
 }
 
 /// The answer to a consumer's heartbeat.

@@ -85,9 +85,15 @@ impl Task {
             return self.take_at_once(partitions, claim, until).await;
         }
         let asked = time::awake();
-        let answer = self.apply(Request::Take(partitions)).await?;
+        let answer = self.request_events(partitions).await?;
         self.note_request_time(time::awake() - asked);
         self.taken(answer, claim).await
+    }
+
+    /// Asks the group for events that were chosen in the history that this task has seen. The client may know a later one already.
+    pub(super) async fn request_events(&self, partitions: Vec<Taking>) -> Result<Answer> {
+        let taking = self.membership.take(self.seen.generation, partitions);
+        time::within(self.shared.deadline(), "the group", taking).await
     }
 
     /// Goes on with what the group says of a claim.
@@ -98,6 +104,12 @@ impl Task {
                 self.expire_claimed(&mut claim).await?;
                 let gone = self.apply_claim(claim);
                 self.pass_over(gone).await
+            }
+            Answer::Moved(partitions) if partitions.is_empty() => {
+                // The stream has another history. The next round follows it.
+                self.shared.ask().await?;
+                self.look = true;
+                Ok(Progress::Worked)
             }
             Answer::Moved(partitions) => {
                 for (partition, cursor) in partitions {

@@ -16,7 +16,7 @@ use ponos_base::time::{self, Instant};
 use ponos_model::error::Result;
 use ponos_model::handler::lease::LEASE;
 use ponos_model::stream::cursor::Cursor;
-use ponos_model::stream::group::{Answer, EventRef, Request, Taking};
+use ponos_model::stream::group::{Answer, EventRef, Taking};
 use ponos_model::stream::record::EventId;
 
 use super::claim::Claim;
@@ -69,7 +69,7 @@ impl Task {
         until: Instant,
     ) -> Result<Progress> {
         let membership = self.membership.clone();
-        let taking = membership.apply(Request::Take(partitions.clone()));
+        let taking = membership.take(self.seen.generation, partitions.clone());
         let mut asking = pin!(time::within(self.shared.deadline(), "the group", taking));
         // An engine in the same process answers at once.
         if let Poll::Ready(answer) = poll_fn(|context| Poll::Ready(asking.as_mut().poll(context))).await {
@@ -122,7 +122,7 @@ impl Task {
         let given = |(partition, seq): &EventRef| {
             member.in_flight.get(partition).is_some_and(|in_flight| in_flight.get(*seq).is_some())
         };
-        if !event_refs.iter().any(given) && self.apply(Request::Take(partitions)).await? != Answer::Done {
+        if !event_refs.iter().any(given) && self.request_events(partitions).await? != Answer::Done {
             self.buffer.withdraw(&event_refs); // others have them
         }
         self.confirmed();

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use ponos_base::time;
 use ponos_model::error::{Error, Result};
 use ponos_model::stream::group as rules;
-use ponos_model::stream::group::{ConsumerId, Edit, Group, Request};
+use ponos_model::stream::group::{ConsumerId, Edit, Group, Request, Taking};
 use ponos_model::stream::lineage::Lineage;
 use ponos_model::stream::log::{Publish, Retention, Verdict};
 use ponos_model::stream::record::{Batch, EventId};
@@ -161,6 +161,16 @@ impl Member {
         self.store.apply(Command::Group(self.stream.clone(), self.group.clone(), command))
     }
 
+    fn send_request(&self, command: GroupCommand) -> Reply<'_, rules::Answer> {
+        let number = self.last_sent.fetch_add(1, Ordering::SeqCst) + 1;
+        let reply = self.send(command);
+        Box::pin(async move {
+            let answer = reply.await?;
+            self.last_answered.fetch_max(number, Ordering::SeqCst);
+            Ok(answer)
+        })
+    }
+
     /// A request may be applied after its caller has given up, and a read would overtake it. An empty request does not.
     async fn wait_for_requests(&self) -> Result<()> {
         if self.last_answered.load(Ordering::SeqCst) < self.last_sent.load(Ordering::SeqCst) {
@@ -202,13 +212,11 @@ impl GroupEngine for Member {
     }
 
     fn apply(&self, request: Request) -> Reply<'_, rules::Answer> {
-        let number = self.last_sent.fetch_add(1, Ordering::SeqCst) + 1;
-        let reply = self.send(GroupCommand::Request(self.membership, request));
-        Box::pin(async move {
-            let answer = reply.await?;
-            self.last_answered.fetch_max(number, Ordering::SeqCst);
-            Ok(answer)
-        })
+        self.send_request(GroupCommand::Request(self.membership, request))
+    }
+
+    fn take(&self, generation: u64, partitions: Vec<Taking>) -> Reply<'_, rules::Answer> {
+        self.send_request(GroupCommand::Take(self.membership, generation, partitions))
     }
 }
 

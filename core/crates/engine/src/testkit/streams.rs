@@ -32,6 +32,7 @@ pub(super) const ALL: &[Case] = &[
     ("a group with order is as the model has it", |bench| Box::pin(groups(bench, Some(3)))),
     ("a group begins where it is told and has one set of settings", |bench| Box::pin(founding(bench))),
     ("who has been heard of is not evicted", |bench| Box::pin(evictions(bench))),
+    ("nobody takes events of another history", |bench| Box::pin(histories(bench))),
     ("a step is whole", |bench| Box::pin(steps(bench))),
     ("a stream lives again with a higher generation", |bench| Box::pin(lives(bench))),
 ];
@@ -387,6 +388,20 @@ async fn founding(bench: &Bench<'_>) -> Result<()> {
         opened.link.delete_group(format!("g{number}")).await?;
     }
     assert!(matches!(opened.link.publish(&plain([12]), keep).await?, Verdict::Done { .. }));
+    Ok(())
+}
+
+async fn histories(bench: &Bench<'_>) -> Result<()> {
+    let opened = bench.stream("histories").await?;
+    opened.link.publish(&plain(1..=2), Retention::default()).await?;
+    let member = member(&opened, "g", Start::First).await?;
+    let generation = member.generation();
+    let up_to = |to| vec![Taking { to, fresh: vec![(1, to)], ..Taking::default() }];
+    let refused = Answer::Moved(Vec::new());
+    assert_eq!(member.take(generation, up_to(3)).await?, refused, "the stream has lost its end");
+    assert_eq!(member.take(generation - 1, up_to(2)).await?, refused, "the consumer is behind");
+    assert_eq!(member.take(generation + 1, up_to(2)).await?, refused, "the store is behind");
+    assert_eq!(member.take(generation, up_to(2)).await?, Answer::Done);
     Ok(())
 }
 

@@ -236,7 +236,7 @@ pub enum Answer {
     /// These events it does not hold (any more); the others are settled, unless all was to be done or nothing.
     Lost(Vec<EventRef>),
     /// Nothing is done: others have taken from these partitions, whose cursors are here now, or have what was waiting; or the
-    /// group is paused.
+    /// group is paused. Without partitions: the stream has another history than the one that the consumer has read.
     Moved(Vec<(PartitionId, u64)>),
     /// Nothing is done: it is no member, or not the owner of a partition.
     Fenced,

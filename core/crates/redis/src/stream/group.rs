@@ -14,7 +14,7 @@ use parking_lot::Mutex;
 use ponos_engine::Reply;
 use ponos_engine::stream::{Beat, GroupEngine, StreamListener};
 use ponos_model::error::Result;
-use ponos_model::stream::group::{Answer, ConsumerId, EventRef, Group, Part, Request};
+use ponos_model::stream::group::{Answer, ConsumerId, EventRef, Group, Part, Request, Taking};
 use ponos_model::stream::record::EventId;
 use ponos_model::stream::rotation::Taken;
 use ponos_store::records;
@@ -182,8 +182,8 @@ impl RedisGroup {
         Ok(())
     }
 
-    /// What the model decides on `known`.
-    fn decide(&self, known: &VersionedGroup, request: &Request) -> Change {
+    /// What the model decides on `known`. Events are taken only in `generation`, unless that is 0.
+    fn decide(&self, known: &VersionedGroup, request: &Request, generation: u64) -> Change {
         let parts = known.group.touches(self.consumer, request);
         let mut group = known.group.clone();
         let answer = group.apply(self.consumer, request, self.link.now());
@@ -193,7 +193,6 @@ impl RedisGroup {
         args.push(&self.name);
         args.push_number(self.generation);
         args.push_number(group.floor());
-        let generation = self.listener.upgrade().map_or(0, |listener| listener.last().generation);
         match request.taken_up_to().filter(|_| !self.owned && group.members().len() > 1) {
             Some(seq) => {
                 args.push(Taken { group: self.name.clone(), last: EventId { generation, seq } }.encode());
@@ -255,7 +254,7 @@ impl RedisGroup {
         change.answer
     }
 
-    async fn change(&self, request: &Request) -> Result<Answer> {
+    async fn change(&self, request: &Request, generation: u64) -> Result<Answer> {
         let mut state = self.state.write().await;
         let known = state.get_mut();
         // Whether `known` is how the group is just now.
@@ -266,7 +265,7 @@ impl RedisGroup {
                 fresh = true;
             }
             let Some(state) = &*known else { return Ok(Answer::Fenced) };
-            let change = self.decide(state, request);
+            let change = self.decide(state, request, generation);
             if !matches!(change.answer, Answer::Done | Answer::Lost(_)) {
                 if fresh {
                     return Ok(change.answer);
@@ -341,7 +340,11 @@ impl GroupEngine for RedisGroup {
     }
 
     fn apply(&self, request: Request) -> Reply<'_, Answer> {
-        Box::pin(async move { self.change(&request).await })
+        Box::pin(async move { self.change(&request, 0).await })
+    }
+
+    fn take(&self, generation: u64, partitions: Vec<Taking>) -> Reply<'_, Answer> {
+        Box::pin(async move { self.change(&Request::Take(partitions), generation).await })
     }
 }
 

@@ -121,6 +121,8 @@ pub enum GroupCommand {
     Edit(u64, Edit),
     /// Removes the group. Answers whether it was there.
     Delete,
+    /// Takes events, if the stream has them and this generation. Answers with a [`group::Answer`].
+    Take(Membership, u64, Vec<group::Taking>),
 }
 
 /// The answer to [`GroupCommand::Join`].

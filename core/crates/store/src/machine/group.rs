@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use ponos_model::error::{Error, Result};
-use ponos_model::stream::group::{self, ConsumerId, Control, Edit, Group, Part, Partition, Request};
+use ponos_model::stream::group::{self, ConsumerId, Control, Edit, Group, Part, Partition, Request, Taking};
 use ponos_model::stream::record::EventId;
 use ponos_model::stream::rotation::Taken;
 use ponos_model::stream::settings::{Settings, Start};
@@ -40,6 +40,9 @@ pub(super) fn apply(
             joining.into()
         }
         GroupCommand::Request(member, asked) => request(tx, object, name, *member, asked)?.into(),
+        GroupCommand::Take(member, generation, partitions) => {
+            take(tx, object, name, *member, *generation, partitions)?.into()
+        }
         GroupCommand::Renew(member) => renew(tx, object, name, *member)?.into(),
         GroupCommand::Edit(generation, change) => edit(tx, object, name, *generation, change)?.into(),
         GroupCommand::Delete => {
@@ -296,6 +299,22 @@ pub(super) fn request(
         tx.announce(object, Event::Group(name.to_owned()));
     }
     Ok(answer)
+}
+
+fn take(
+    tx: &mut Transaction<'_>,
+    object: &Object,
+    name: &str,
+    member: Membership,
+    generation: u64,
+    partitions: &[Taking],
+) -> Result<group::Answer> {
+    let last = Stream::or_empty(tx, object)?.last_event();
+    let asked = Request::Take(partitions.to_vec());
+    if generation != last.generation || asked.taken_up_to().is_some_and(|seq| seq > last.seq) {
+        return Ok(group::Answer::Moved(Vec::new()));
+    }
+    request(tx, object, name, member, &asked)
 }
 
 fn renew(
