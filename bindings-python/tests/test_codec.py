@@ -180,8 +180,14 @@ class Bytes:
         return data
 
 
+# Python 3.14 nests until its stack is full, which takes about 50,000 levels.
+TOO_DEEP = 150_000
+
+
 @pytest.mark.parametrize(
-    "bad", [b"[" * 20_000 + b"]" * 20_000, b'{"a":' * 20_000 + b"1" + b"}" * 20_000, b"{"]
+    "bad",
+    [b"[" * TOO_DEEP + b"]" * TOO_DEEP, b'{"a":' * TOO_DEEP + b"1" + b"}" * TOO_DEEP, b"{"],
+    ids=["deep lists", "deep objects", "cut off"],
 )
 def test_what_cannot_be_read_is_told_there_and_all_else_goes_on(run, url, bad):
     async def story():
@@ -229,7 +235,7 @@ def test_what_cannot_be_read_is_told_there_and_all_else_goes_on(run, url, bad):
 def test_what_is_too_deep_is_not_written(run, url):
     async def story():
         deep = 1
-        for _ in range(20_000):
+        for _ in range(TOO_DEEP):
             deep = [deep]
         async with ponos.open(url) as client:
             m, s = await client.map("m", codec=ponos.json), await client.stream("s", codec=ponos.json)
