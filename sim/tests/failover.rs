@@ -273,6 +273,34 @@ fn a_task_that_a_failover_has_lost_is_reported() {
     }
 }
 
+#[test]
+fn an_answer_to_a_lost_event_does_not_settle_the_new_event_with_its_number() {
+    let faults = [(FAILS, Fault::Lag(1_000, 1_000)), (FAILS + 200, failover(SCOPE, Cause::Kill, 200))];
+    stage_on(Sentinel, 0, 1, &faults, async |net| {
+        let (began, client, done) = open(&net, Sentinel, false).await;
+        let stream = client.scope(SCOPE).stream("s").await.unwrap();
+        let sink = stream.sink("g").await.unwrap();
+        let next = async || sink.next().await.unwrap().unwrap();
+        stream.publish("t", "kept").await.unwrap();
+        let kept = next().await.event().unwrap();
+        sleep_until(began + ms(FAILS + 100)).await;
+        stream.publish("t", "lost").await.unwrap();
+        let lost = next().await.event().unwrap();
+
+        sleep_until(began + ms(FAILS + 1_500)).await;
+        stream.publish("t", "new").await.unwrap();
+        assert!(matches!(next().await, Item::Gap(_)));
+        let again = next().await.event().unwrap();
+        assert_eq!((again.id(), again.count()), (kept.id(), 1));
+        let new = next().await.event().unwrap();
+        assert_eq!(new.id().seq, lost.id().seq);
+
+        let late = lost.ack_with(done.txn().incr("lost", 1)).await;
+        assert_eq!(late.unwrap_err().kind(), ErrorKind::Fenced);
+        new.ack_with(done.txn().incr("new", 1)).await.unwrap();
+    });
+}
+
 /// The replica has the first event, but neither its claim nor the second event.
 #[test]
 fn an_ack_fails_if_a_failover_has_lost_the_claim_of_its_event() {

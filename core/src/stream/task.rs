@@ -87,6 +87,8 @@ pub(super) struct Task {
     doubt: bool,
     /// What was handed out while the group was being asked for it, and what it was asked, until it has confirmed that.
     unconfirmed: Option<(Vec<EventRef>, Vec<Taking>)>,
+    /// Whether the stream has lost events that this membership may have handed out.
+    must_rejoin: bool,
     /// Whether it has joined and not looked at the group since.
     is_new: bool,
     /// Whether it was the only member when it looked last.
@@ -169,6 +171,7 @@ impl Task {
             look: true,
             doubt: false,
             unconfirmed: None,
+            must_rejoin: false,
             is_new: true,
             alone: false,
             handing_on: false,
@@ -222,6 +225,9 @@ impl Task {
         self.shared.refresh_policy().await?;
         self.follow_history().await?;
         let mut run_round = self.settle().await?;
+        if self.must_rejoin {
+            return self.end_membership().await;
+        }
         if run_round != Progress::Fenced {
             self.report_if_due().await;
         }
@@ -247,7 +253,7 @@ impl Task {
     async fn follow_history(&mut self) -> Result<()> {
         let last = self.known.borrow().last;
         if last.generation == self.seen.generation {
-            self.seen.at = last;
+            self.seen.at = self.seen.at.max(last);
             self.last_heard = self.last_heard.max(last.seq);
             return Ok(());
         }
@@ -261,8 +267,9 @@ impl Task {
         };
         // The end of an incarnation is reported when it has joined the next.
         if let history::Transition::Back(gap) = self.seen.enter_generation(common, last.generation) {
-            self.forget_partitions();
+            self.must_rejoin = true;
             self.withdraw_unconfirmed();
+            self.forget_unanswered();
             self.buffer.with(|contents| contents.gaps_and_deletions.push_back(Item::Gap(gap)));
         }
         Ok(())

@@ -69,7 +69,7 @@ impl Task {
 
     /// Makes up for requests whose answers were lost: gives back what the group has it hold and it does not know of, and
     /// forgets what it knows of and does not hold.
-    async fn reconcile(&mut self, group: &Group) -> Result<()> {
+    pub(super) async fn reconcile(&mut self, group: &Group) -> Result<()> {
         let Some(member) = group.members().get(&self.membership.consumer()) else { return Ok(()) };
         let holds = |partition: &PartitionId, seq: u64| {
             member.in_flight.get(partition).is_some_and(|spans| spans.get(seq).is_some())
@@ -177,12 +177,6 @@ impl Task {
         self.apply(Request::Release(id)).await?;
         self.forget_partition(id);
         Ok(())
-    }
-
-    /// No partition is as it was.
-    pub(super) fn forget_partitions(&mut self) {
-        let partitions: Vec<PartitionId> = self.partitions.keys().copied().collect();
-        partitions.into_iter().for_each(|id| self.forget_partition(id));
     }
 
     /// A partition is not this consumer's (any more).

@@ -127,6 +127,10 @@ impl Task {
     /// The events of a claim are this consumer's; gives those that are gone from the log.
     pub(super) fn apply_claim(&mut self, claim: Claim) -> Vec<EventRef> {
         for taking in claim.partitions.into_values() {
+            if taking.to > taking.from {
+                // A loss is noticed only up to this position, and the claim may reach beyond what it has heard.
+                self.seen.at = self.seen.at.max(EventId { generation: self.seen.generation, seq: taking.to });
+            }
             let partition = self.partitions.entry(taking.partition).or_default();
             partition.cursor = taking.to;
             partition.waiting.retain(|seq, _| !taking.again.contains(seq));

@@ -1,16 +1,45 @@
-//! How a consumer becomes a member again: it was taken for dead, its group was deleted, or its stream has begun another incarnation.
+//! How a consumer becomes a member again: it was taken for dead, its group was deleted, or its stream has lost events
+//! or begun another incarnation.
 
 use ponos_base::time;
 use ponos_engine::stream::Joined;
 use ponos_macros::boxed;
 use ponos_model::error::{ErrorKind, Result};
+use ponos_model::stream::group::Request;
 use ponos_model::stream::record::EventId;
 use ponos_model::stream::settings::Start;
 
-use super::{AGAIN, Reported, Scan, Task};
+use super::{AGAIN, Progress, Reported, Scan, Task};
 use crate::stream::event::Item;
 
 impl Task {
+    /// Keeps only the events whose answers are on their way. To a step, an event that was given back would look acknowledged.
+    pub(super) fn forget_unanswered(&self) {
+        self.buffer.with(|contents| {
+            let unanswered =
+                contents.events.extract_if(|event_ref, _| !contents.consumer.is_answered(*event_ref));
+            let unanswered: Vec<_> = unanswered.map(|(event_ref, _)| event_ref).collect();
+            for event_ref in unanswered {
+                contents.consumer.settled(event_ref);
+            }
+        });
+    }
+
+    /// Leaves the group after a loss of events, to join it under another name.
+    ///
+    /// An answer names its event by number, and new events get the numbers of the lost ones. So under the same name, a late answer
+    /// to a lost event would settle a new one.
+    #[boxed]
+    pub(super) async fn end_membership(&mut self) -> Result<Progress> {
+        let reading = self.membership.state();
+        if let Some(group) = time::within(self.shared.deadline(), "looking at the group", reading).await? {
+            // First, because leaving would count a delivery of each event.
+            self.reconcile(&group).await?;
+            self.apply(Request::Leave).await?;
+        }
+        Ok(Progress::Fenced)
+    }
+
     #[boxed]
     pub(super) async fn rejoin(&mut self) -> Result<()> {
         let incarnation = self.membership.generation();
@@ -18,6 +47,7 @@ impl Task {
             self.partitions.values().map(|partition| partition.cursor).min().unwrap_or(self.seen.at.seq);
         let last_taken = EventId { generation: self.member_generation, seq: cursor };
         let unhandled = self.count_unhandled();
+        self.must_rejoin = false;
         self.heartbeats = None;
         self.buffer.lease.change(|lease, _| lease.revoke());
         self.partitions.clear();

@@ -364,6 +364,12 @@ impl Consumer {
         Answered::Counts(out.count)
     }
 
+    /// Whether an answer to the event is on its way to the group.
+    #[must_use]
+    pub fn is_answered(&self, event_ref: EventRef) -> bool {
+        self.out.get(&event_ref).is_some_and(|out| out.answered)
+    }
+
     /// The answer came to nothing: the event's time begins again.
     pub fn reopen(&mut self, event_ref: EventRef, now: u64) {
         if let Some(out) = self.out.get_mut(&event_ref) {
