@@ -226,6 +226,20 @@ fn a_marker_and_a_rename_let_old_and_new_tasks_go_on() {
 }
 
 #[test]
+fn a_new_task_takes_the_new_way_after_parallel_calls() {
+    async fn edited(job: Job, _: World) -> Result<String> {
+        tokio::try_join!(job.uuid("order"), job.uuid("invoice"))?;
+        Ok(job.is_new("fraud check").await?.to_string())
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let pool = client.pool("p").await?;
+        let _worker = World::default().deploy(&pool, edited).await?;
+        assert_eq!(pool.enqueue("order", "").await?.result().await?, "true");
+        Ok(())
+    });
+}
+
+#[test]
 fn a_task_on_the_new_way_stops_on_the_old_code_and_goes_on_with_assume_new() {
     async fn checking(job: Job, world: World, is_checked: bool) -> Result<()> {
         world.step(&job, "charge").await?;

@@ -24,7 +24,7 @@ use self::events::{CallEnd, Delivery, DeliveryRange, Enqueued, Event};
 pub use self::failures::FailedAttempt;
 use self::markers::Marker;
 pub use self::turns::Turn;
-use self::turns::is_turn;
+pub(super) use self::turns::is_turn;
 use super::idleness::RUNNING_BRANCH_MS;
 use crate::pool::NEVER;
 use crate::pool::checkpoint::{Checkpoint, CheckpointKind, Stored};

@@ -12,6 +12,7 @@ use smol_str::{SmolStr, format_smolstr};
 use super::Journal;
 use crate::pool::checkpoint::{CheckpointKind, DIVERGENCE_PREFIX, acceptance_name, timeout_name};
 use crate::pool::durable::replay::events::Event;
+use crate::pool::durable::replay::is_turn;
 use crate::pool::durable::replay::markers::Marker;
 
 /// The shortest and the longest time after which a diverged task is tried again. In a rolling deploy the next worker may have other code.
@@ -109,7 +110,8 @@ impl Journal {
     #[must_use]
     pub fn is_before_retried_call(&self) -> bool {
         let last = self.replay.events().iter().rev().find_map(|event| match event {
-            Event::Delivered(delivery) => Some(&delivery.name),
+            // A turn never has a checkpoint.
+            Event::Delivered(delivery) if !is_turn(delivery) => Some(&delivery.name),
             _ => None,
         });
         last.is_some_and(|name| self.get(name).is_none() && !self.replay.has_begun(name))

@@ -37,7 +37,7 @@ pub struct Turn {
     activity: u64,
 }
 
-pub(super) fn is_turn(delivery: &Delivery) -> bool {
+pub(in crate::pool::durable) fn is_turn(delivery: &Delivery) -> bool {
     delivery.name.starts_with(TURN_PREFIX)
 }
 
