@@ -1,6 +1,7 @@
 """Compensation, mailboxes and the records of finished tasks."""
 
 import asyncio
+import time
 from contextlib import suppress
 
 import ponos
@@ -232,3 +233,28 @@ async def test_records_are_bounded_and_plain_tasks_push_out_no_workflow(shop, en
     for _ in range(3):
         await finished("order")
     assert await first_order.checkpoints() == []
+
+
+@pytest.mark.tier("long")
+@in_shop
+async def test_a_replay_of_a_race_does_not_diverge_while_the_event_loop_is_blocked(shop, local_url):
+    runs = []
+
+    async def order(job):
+        runs.append(job.id)
+        loser = asyncio.ensure_future(job.wait("never"))
+        await job.sleep("pause", 0.05)
+        if len(runs) == 2:
+            time.sleep(5)  # noqa: ASYNC251 - longer than a replay waits for the cancel of a loser
+        loser.cancel()
+        await shop.step(job, "reserve")
+        await job.wait("packed")
+
+    worker = await shop.pool.work({"order": order}, defaults={"order": {"workflow": True}})
+    task = await shop.pool.enqueue("order", 1)
+    await until_state(task, "waiting")
+    await worker.close()
+    await task.signal("packed", True)
+    await shop.pool.work({"order": order}, defaults={"order": {"workflow": True}})
+    await task.result()
+    assert len(runs) == 2

@@ -13,7 +13,7 @@ use ponos_pool_model::pool::durable::replay::events::{CallEnd, Delivery, caught_
 use ponos_pool_model::pool::task::Outcome;
 use smol_str::SmolStr;
 
-use super::ordering::{OpenCall, TICK_MS, tick};
+use super::ordering::{OpenCall, TICK_MS};
 use crate::pool::worker::done::Done;
 use crate::pool::worker::job::Job;
 use crate::pool::worker::run::Run;
@@ -110,8 +110,7 @@ impl Job {
                 }
                 journal.replay.ends()
             };
-            tick().await;
-            self.let_language_run().await;
+            self.tick().await;
             self.check_open()?;
             let journal = self.run.journal();
             let is_quiet = !journal.has_work_before_cancel() && journal.replay.ends() == ends;
@@ -137,8 +136,7 @@ impl Runner {
         // A branch may be between two calls, such as in a timer of its language.
         let min_quiet_ms = if self.is_workflow(run) { PASS_OVER_MS } else { 0 };
         loop {
-            tick().await;
-            job.let_language_run().await;
+            job.tick().await;
             let mut journal = run.journal();
             let has_moved = last_ends.replace(journal.replay.ends()) != Some(journal.replay.ends());
             if journal.suspension().is_some() {

@@ -174,7 +174,7 @@ impl Job {
         let mut waited_ms = 0;
         while waited_ms < open_ms + PASS_OVER_MS {
             let ends = self.run.journal().replay.ends();
-            tick().await;
+            self.tick().await;
             self.check_open()?;
             let journal = self.run.journal();
             // The winner of its race may come late in a long replay.
@@ -230,7 +230,7 @@ impl Job {
             let _no_suspension = self.work("");
             tokio::select! {
                 biased;
-                () = async { tick().await; self.let_language_run().await } => {}
+                () = self.tick() => {}
                 () = self.cancelled() => {}
             }
         }
@@ -322,8 +322,7 @@ impl Job {
                 Next::WaitMs(_) => tokio::select! {
                     biased;
                     () = self.run.durable.wakers.order.notified() => {}
-                    // The time of a language that is too busy to run the handler does not count.
-                    () = async { tick().await; self.let_language_run().await } => waited_ms += TICK_MS,
+                    () = self.tick() => waited_ms += TICK_MS,
                 },
             }
         }
@@ -347,6 +346,12 @@ impl Job {
             _ = picked_up => {}
             () = time::sleep_awake(time::awake() + RUST_PICK_UP), if self.runner.runtime.host == Host::Rust => {}
         }
+    }
+
+    /// Waits for one tick. The time of a language that is too busy to run the handler does not count.
+    pub(super) async fn tick(&self) {
+        time::sleep_awake(time::awake() + Duration::from_millis(TICK_MS)).await;
+        self.let_language_run().await;
     }
 
     fn pass_over(&self) {
@@ -376,8 +381,4 @@ impl Job {
 /// The end of a function that has failed.
 pub(super) fn error_end(end: CallEnd, first_line: &str, error_detail: Bytes) -> Delivery {
     Delivery { end, error: SmolStr::new(first_line), error_detail, ..Delivery::default() }
-}
-
-pub(super) async fn tick() {
-    time::sleep_awake(time::awake() + Duration::from_millis(TICK_MS)).await;
 }

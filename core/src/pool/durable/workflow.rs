@@ -18,7 +18,7 @@ use ponos_pool_model::pool::task::Outcome;
 use ponos_pool_model::pool::wire::Wire;
 
 use super::branches::as_wait;
-use super::ordering::{TICK_MS, tick};
+use super::ordering::TICK_MS;
 use super::records::shortened;
 use crate::pool::worker::done::Done;
 use crate::pool::worker::job::Job;
@@ -52,8 +52,8 @@ impl Job {
         let _no_suspension = self.work(name)?;
         let mut last_progress = None;
         let mut still_ms = 0;
+        self.let_language_run().await;
         loop {
-            self.let_language_run().await;
             self.check_open()?;
             let (progress, limit_ms) = {
                 let journal = self.run.journal();
@@ -67,19 +67,18 @@ impl Job {
             };
             if last_progress.replace(progress) != Some(progress) {
                 still_ms = 0;
-                continue;
-            }
-            if still_ms >= limit_ms {
-                if self.run.journal().waive_losers() {
-                    self.run.durable.wakers.order.notify_one();
-                    still_ms = 0;
-                    continue;
-                }
+                self.let_language_run().await;
+            } else if still_ms < limit_ms {
+                self.tick().await;
+                still_ms += TICK_MS;
+            } else if self.run.journal().waive_losers() {
+                self.run.durable.wakers.order.notify_one();
+                still_ms = 0;
+                self.let_language_run().await;
+            } else {
                 self.diverge_at(&format!("begins {}", quoted(name)));
                 return self.check_awake();
             }
-            tick().await;
-            still_ms += TICK_MS;
         }
     }
 
