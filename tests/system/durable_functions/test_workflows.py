@@ -252,6 +252,7 @@ async def test_a_replay_of_a_race_does_not_diverge_while_the_event_loop_is_block
 
     worker = await shop.pool.work({"order": order}, defaults={"order": {"workflow": True}})
     task = await shop.pool.enqueue("order", 1)
+    await until_async(shop.steps_done, "the step")
     await until_state(task, "waiting")
     await worker.close()
     await task.signal("packed", True)
