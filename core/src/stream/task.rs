@@ -21,7 +21,7 @@ use ponos_model::stream::crashes::Crashes;
 use ponos_model::stream::cursor as history;
 use ponos_model::stream::cursor::Cursor;
 use ponos_model::stream::failures::Failures;
-use ponos_model::stream::group::{Answer, EventRef, PartitionId, Request, Taking, Waiting};
+use ponos_model::stream::group::{Answer, EventRef, Group, PartitionId, Request, Taking, Waiting};
 use ponos_model::stream::settings::Settings;
 use tokio::sync::{Notify, watch};
 
@@ -326,6 +326,11 @@ impl Task {
             time::within(self.shared.deadline(), "leaving the group", leaving).await?;
         }
         Ok(())
+    }
+
+    /// The group as it is now; `None` if it is gone.
+    async fn read_group(&self) -> Result<Option<Arc<Group>>> {
+        time::within(self.shared.deadline(), "looking at the group", self.membership.state()).await
     }
 
     async fn apply(&self, request: Request) -> Result<Answer> {

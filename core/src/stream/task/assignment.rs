@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use ponos_base::time;
 use ponos_macros::boxed;
 use ponos_model::error::Result;
 use ponos_model::hash;
@@ -21,8 +20,7 @@ impl Task {
         (self.look, self.handing_on) = (false, false);
         // An edit may have set the cursor back since.
         self.seat.lock().taken = None;
-        let reading = self.membership.state();
-        let Some(group) = time::within(self.shared.deadline(), "looking at the group", reading).await? else {
+        let Some(group) = self.read_group().await? else {
             return Ok(Progress::Fenced);
         };
         let me = self.membership.consumer();

@@ -1,5 +1,4 @@
-//! How a consumer becomes a member again: it was taken for dead, its group was deleted, or its stream has lost events
-//! or begun another incarnation.
+//! Rejoining a consumer group: after an eviction, the deletion of the group, a loss of events, or a new incarnation of the stream.
 
 use ponos_base::time;
 use ponos_engine::stream::Joined;
@@ -31,8 +30,7 @@ impl Task {
     /// to a lost event would settle a new one.
     #[boxed]
     pub(super) async fn end_membership(&mut self) -> Result<Progress> {
-        let reading = self.membership.state();
-        if let Some(group) = time::within(self.shared.deadline(), "looking at the group", reading).await? {
+        if let Some(group) = self.read_group().await? {
             // First, because leaving would count a delivery of each event.
             self.reconcile(&group).await?;
             self.apply(Request::Leave).await?;

@@ -113,8 +113,7 @@ impl Task {
     /// it has not: an answer to what it has not given would settle nothing.
     pub(super) async fn confirm(&mut self) -> Result<Progress> {
         let Some((event_refs, partitions)) = self.unconfirmed.clone() else { return Ok(Progress::Idle) };
-        let reading = self.membership.state();
-        let group = time::within(self.shared.deadline(), "looking at the group", reading).await?;
+        let group = self.read_group().await?;
         let Some(member) = group.as_ref().and_then(|group| group.members().get(&self.membership.consumer()))
         else {
             return Ok(Progress::Fenced);
