@@ -610,6 +610,37 @@ fn a_replay_may_cancel_the_loser_of_a_race_before_it_has_begun() {
 }
 
 #[test]
+fn a_winner_that_came_while_no_handler_ran_waits_for_the_loser_to_begin() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        let loser = async {
+            sleep(seconds(job.payload().len() as u64)).await;
+            job.wait("offer", None).await
+        };
+        tokio::select! {
+            biased;
+            packed = job.wait("packed", None) => packed.map(drop)?,
+            offer = loser => offer.map(drop)?,
+        }
+        world.step(&job, "ship").await.map(drop)
+    }
+    for loser_seconds in [0, 1] {
+        on_each_engine(0, async |[client, _], _| {
+            let pool = client.pool("p").await?;
+            let world = World::default();
+            let _worker = world.deploy(&pool, order).await?;
+            let task = pool.enqueue("order", "x".repeat(loser_seconds)).await?;
+            sleep(seconds(30)).await;
+            assert_eq!(task.info().await?.state, TaskState::Waiting);
+            assert_eq!(task.checkpoints().await?.len(), 2);
+            task.signal("packed", "").await?;
+            sleep(seconds(3)).await;
+            assert_eq!(world.effects(), ["ship"]);
+            Ok(())
+        });
+    }
+}
+
+#[test]
 fn a_child_with_invalid_options_is_refused_in_a_replay_too() {
     async fn order(job: Job, world: World) -> Result<()> {
         let options = TaskOptions::default().key("k".repeat(100_000));

@@ -235,6 +235,26 @@ async def test_records_are_bounded_and_plain_tasks_push_out_no_workflow(shop, en
     assert await first_order.checkpoints() == []
 
 
+@in_shop
+async def test_a_replay_starts_the_loser_of_a_race_although_the_winner_is_there_at_once(shop, local_url):
+    async def order(job):
+        loser = asyncio.ensure_future(job.wait("never"))
+        await job.wait("packed")
+        loser.cancel()
+        await shop.step(job, "reserve")
+
+    async def both_wait():
+        return len(await task.checkpoints()) == 2
+
+    worker = await shop.pool.work({"order": order}, defaults={"order": {"workflow": True}})
+    task = await shop.pool.enqueue("order", 1)
+    await until_async(both_wait, "both waits")
+    await worker.close()
+    await task.signal("packed", True)
+    await shop.pool.work({"order": order}, defaults={"order": {"workflow": True}})
+    await until_state(task, "done")
+
+
 @pytest.mark.tier("long")
 @in_shop
 async def test_a_replay_of_a_race_does_not_diverge_while_the_event_loop_is_blocked(shop, local_url):

@@ -32,7 +32,10 @@ impl DurableHooks for Run {
         if self.task.head.starts > 1 || !self.task.is_resident() {
             let snapshot = runner.read_journal(&self.task).await?;
             let has_output = snapshot.has_output;
-            let journal = Journal::new(snapshot);
+            let mut journal = Journal::new(snapshot);
+            if runner.is_workflow(self) {
+                journal.expect_earlier_calls();
+            }
             if journal.has_limits() {
                 self.hold_test_clock();
             }

@@ -279,7 +279,7 @@ impl Job {
             return None;
         }
         journal.complete(call, end, self.engine_time());
-        if journal.replay.next() == Next::Deliver(call) && !journal.has_lent_permit {
+        if journal.next_delivery() == Next::Deliver(call) && !journal.has_lent_permit {
             journal.deliver(call);
             return None;
         }
@@ -301,8 +301,8 @@ impl Job {
         let mut last_mark = None;
         loop {
             let (next, ends, calls) = {
-                let replay = &self.run.journal().replay;
-                (replay.next(), replay.ends(), replay.open_calls())
+                let journal = self.run.journal();
+                (journal.next_delivery(), journal.replay.ends(), journal.replay.open_calls())
             };
             if last_mark.replace((next, ends, calls)) != Some((next, ends, calls)) {
                 waited_ms = 0;
@@ -333,7 +333,7 @@ impl Job {
         let delivery = {
             let mut journal = self.run.journal();
             // An earlier outcome may have come meanwhile, or the handler has cancelled the call.
-            if journal.replay.next() != Next::Deliver(call) {
+            if journal.next_delivery() != Next::Deliver(call) {
                 return;
             }
             journal.deliver(call);
@@ -355,6 +355,9 @@ impl Job {
     }
 
     fn pass_over(&self) {
+        if self.run.journal().pass_over_earlier_calls() {
+            return;
+        }
         if self.is_workflow() && self.run.journal().replay.missing_call().is_some() {
             let mut journal = self.run.journal();
             if journal.waive_losers() {

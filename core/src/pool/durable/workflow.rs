@@ -52,7 +52,6 @@ impl Job {
         let _no_suspension = self.work(name)?;
         let mut last_progress = None;
         let mut still_ms = 0;
-        self.let_language_run().await;
         loop {
             self.check_open()?;
             let (progress, limit_ms) = {

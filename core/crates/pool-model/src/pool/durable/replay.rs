@@ -309,6 +309,12 @@ impl Replay {
         }
     }
 
+    /// The call of the first ready outcome, if no earlier run has got that.
+    pub(super) fn first_new_outcome(&self) -> Option<&SmolStr> {
+        let &(Rank::New { .. }, call) = self.ready.first()? else { return None };
+        self.name_of(call)
+    }
+
     /// For how long a replay may stand still before a missing call counts as not made.
     #[must_use]
     pub fn catch_up_ms(&self) -> u64 {

@@ -2,6 +2,7 @@
 //!
 //! Guarantees: a run is [behind](Journal::is_behind) until it has made every call that an earlier run has stored, and has got those
 //! outcomes. The driver lets no effect begin before that, and stores no event. If the run cannot catch up, it has *diverged*.
+//! A new outcome waits for those calls too, because the handler may answer it by cancelling their branches.
 //! An open divergence ends when a later run catches up, or when an operator accepts the new path.
 
 use std::collections::BTreeSet;
@@ -12,8 +13,8 @@ use smol_str::{SmolStr, format_smolstr};
 use super::Journal;
 use crate::pool::checkpoint::{CheckpointKind, DIVERGENCE_PREFIX, acceptance_name, timeout_name};
 use crate::pool::durable::replay::events::Event;
-use crate::pool::durable::replay::is_turn;
 use crate::pool::durable::replay::markers::Marker;
+use crate::pool::durable::replay::{Next, is_turn};
 
 /// The shortest and the longest time after which a diverged task is tried again. In a rolling deploy the next worker may have other code.
 const MIN_RECHECK_MS: u64 = 10_000;
@@ -52,6 +53,8 @@ pub(super) struct Path {
     unreadable: BTreeSet<SmolStr>,
     /// See [`Marker::NewWay`].
     new_ways: BTreeSet<SmolStr>,
+    /// Whether new outcomes wait for the calls of earlier runs.
+    expects_earlier_calls: bool,
 }
 
 fn name_of(number: usize) -> SmolStr {
@@ -91,6 +94,37 @@ impl Journal {
             self.replay.leave_recorded_path(&self.checkpoints);
             self.unreached = BTreeSet::new();
         }
+    }
+
+    /// From now on, a new outcome waits for the calls of earlier runs.
+    pub const fn expect_earlier_calls(&mut self) {
+        self.path.expects_earlier_calls = true;
+    }
+
+    /// What to do about the calls that have their outcomes.
+    #[must_use]
+    pub fn next_delivery(&self) -> Next {
+        if self.lacks_earlier_call() { Next::WaitMs(self.replay.catch_up_ms()) } else { self.replay.next() }
+    }
+
+    /// Ends the wait of a new outcome for earlier calls. Returns whether there was one.
+    ///
+    /// This is no divergence yet: release 0.3.0 has logged no deliveries, so its calls may depend on an outcome that counts as new.
+    pub fn pass_over_earlier_calls(&mut self) -> bool {
+        let is_waiting = self.lacks_earlier_call();
+        if is_waiting {
+            self.path.expects_earlier_calls = self.waive_losers();
+        }
+        is_waiting
+    }
+
+    fn lacks_earlier_call(&self) -> bool {
+        // A call without a checkpoint, such as a line of the log, may be new at any place of the handler.
+        let has_new_outcome = || self.replay.first_new_outcome().is_some_and(|name| self.get(name).is_some());
+        self.path.expects_earlier_calls
+            && !self.unreached.is_empty()
+            && self.replay.missing_call().is_none()
+            && has_new_outcome()
     }
 
     fn has_acceptance(&self) -> bool {
