@@ -154,8 +154,8 @@ async def long_stream(client: ponos.Client, events: int) -> ponos.Stream[bytes]:
 
 
 async def first_of_a_merge(client: ponos.Client) -> Awaitable[object]:
-    stream = await long_stream(client, EVENTS)
-    return anext(await ponos.merge([stream, stream], from_="first", max_wait=0))
+    stream = await long_stream(client, 10 * EVENTS)
+    return anext(await ponos.merge([stream, stream], from_="first", topics=["last"], max_wait=0))
 
 
 async def first_of_a_rare_topic(client: ponos.Client) -> Awaitable[object]:
