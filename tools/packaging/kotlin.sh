@@ -13,8 +13,8 @@ cd "$(dirname "$0")/../.."
 build=$PWD/target/kotlin
 installed=$PWD/target/installed/kotlin
 version=$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml)
-# These JVMs end before their optimising compiler pays off.
-short_lived=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
+# These JVMs end before their optimising compiler pays off. Without that, the code cache has 48 MB by default, which Kotlin's compiler can fill.
+short_lived=(-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC)
 
 # lock NAME: held until this shell or subshell ends. Stages of the tests run side by side; macOS has no flock, and only packages.
 lock() {

@@ -14,7 +14,7 @@ README = "bindings-kotlin/README.md"
 REPOSITORY = ROOT / "target/frameworks/maven"
 GRADLE_HOME = ROOT / "target/frameworks/gradle-home"
 #: These JVMs end before their optimising compiler pays off.
-SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
+SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC"
 #: No daemon may outlive the test.
 GRADLE_PROPERTIES = f"""
 org.gradle.daemon=false

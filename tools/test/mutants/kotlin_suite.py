@@ -10,7 +10,7 @@ from suite import HANG_SECONDS, BindingSuite, Verdict, read_verdict, source_of
 
 COMPILED_TESTS = ROOT / "target/installed/kotlin/tests"
 #: These JVMs end before their optimising compiler pays off.
-SHORT_LIVED = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
+SHORT_LIVED = ["-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m", "-XX:+UseSerialGC"]
 LONG_TAG = '@Tag("long")'
 
 
