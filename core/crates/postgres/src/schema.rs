@@ -65,8 +65,8 @@ const CLAUSES: [(&str, &str); 14] = [
     // The cursor of an inbox of which nothing was read.
     ("WHOLE_INBOX", "ARRAY[0, NULL, NULL]::bigint[]"),
     (
-        "RESTORE_RUNS",
-        "EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'pg_restore')",
+        "RESTORE_SESSIONS",
+        "(SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'pg_restore')",
     ),
 ];
 

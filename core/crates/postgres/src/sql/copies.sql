@@ -26,7 +26,7 @@ BEGIN
         WHERE c.relnamespace = 'SCHEMA_NAME'::regnamespace AND srsubstate NOT IN ('s', 'r'))
     THEN
         cause := 'a subscription is copying its tables';
-    ELSIF ponos.origin() = 'copied' AND RESTORE_RUNS THEN
+    ELSIF ponos.origin() = 'copied' AND RESTORE_SESSIONS > 0 THEN
         cause := 'pg_restore is connected';
     END IF;
     IF cause IS NOT NULL THEN
@@ -85,6 +85,10 @@ END $$;
 -- Such a load would otherwise only report a duplicate key, and its requests would stay in the inbox.
 CREATE FUNCTION ponos.refuse_load() RETURNS trigger LANGUAGE plpgsql AS_OWNER AS $$
 BEGIN
+    -- A dump loads its own mark, then its requests, and then its rows. Parallel jobs keep no order.
+    IF TG_TABLE_NAME = 'inbox' AND ponos.origin() = 'copied' AND (NOT EXISTS (SELECT FROM ponos.rows) OR RESTORE_SESSIONS > 1) THEN
+        RETURN NEW;
+    END IF;
     IF EXISTS (SELECT FROM ponos.commits WHERE number = -1) THEN
         RAISE unique_violation USING
             MESSAGE = 'the data cannot be restored: a program has already written to the schema SCHEMA_NAME',
