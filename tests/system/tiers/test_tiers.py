@@ -300,6 +300,36 @@ def test_a_resumed_run_repeats_only_what_has_failed_or_changed(resumed):
         assert resumed() == ran, file
 
 
+SUITE = """
+export SIZE=1
+
+outer() {
+    if true; then { inner; }; fi
+}
+
+inner() (
+    : deep
+)
+
+other() { : unused; }
+"""
+
+
+@pytest.mark.parametrize(
+    ("word", "ran"),
+    [("unused", []), ("true", ["build", "c"]), ("deep", ["build", "c"]), ("SIZE", ["build", "a", "c"])],
+)
+def test_a_changed_function_repeats_the_stages_that_call_it(resumed, monkeypatch, word, ran):
+    suite = Path("tools/test/suites/all.sh")
+    suite.parent.mkdir()
+    suite.write_text(SUITE)
+    Path("tools/test/inputs.toml").write_text(INPUTS.replace("src/*", "tools/test/suites/*"))
+    monkeypatch.setattr(main, "PRELUDE", f"source {suite}")
+    resumed("outer")
+    suite.write_text(SUITE.replace(word, "echo"))
+    assert resumed("outer") == ran
+
+
 def test_a_pass_counts_only_for_its_tier_and_its_settings(resumed, monkeypatch):
     resumed()
     assert resumed(tier="test full") == ["build", "a", "c"]

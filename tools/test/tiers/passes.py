@@ -11,11 +11,14 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from pathlib import Path
 
+from functions import used_code
 from table import Stage, Table
 
 INPUTS = Path("tools/test/inputs.toml")
 #: It is a part of the tree, so that another machine can go on.
 PASSES = Path("tools/release/passes.json")
+#: Every stage sources these scripts, and calls few of their functions.
+SUITES = ["tools/test/suites/*.sh", "tools/lint/lints.sh"]
 
 
 @dataclass(frozen=True)
@@ -57,11 +60,18 @@ def is_selected(file: str, patterns: list[str]) -> bool:
     return not next(matching, "!").startswith("!")
 
 
-def hashes_of_tree() -> dict[str, str]:
-    """A hash of each file that git does not ignore, committed or not."""
+def summary(path: Path) -> str:
+    """The text of a suite, or a hash of another file."""
+    if is_selected(str(path), SUITES):
+        return path.read_text()
+    return hashlib.sha256(path.read_bytes()).hexdigest()
+
+
+def read_tree() -> dict[str, str]:
+    """The summary of each file that git does not ignore, committed or not."""
     listed = subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"])
     paths = sorted({Path(os.fsdecode(name)) for name in listed.split(b"\0") if name} - {PASSES})
-    return {str(path): hashlib.sha256(path.read_bytes()).hexdigest() for path in paths if path.is_file()}
+    return {str(path): summary(path) for path in paths if path.is_file()}
 
 
 class Passes:
@@ -70,7 +80,7 @@ class Passes:
     def __init__(self, table: Table) -> None:
         self.table = table
         self.inputs = Inputs.read(INPUTS)
-        self.tree = hashes_of_tree()
+        self.tree = read_tree()
 
     def has(self, tier: str, stage: Stage) -> bool:
         """Whether a stage has passed in a tier with its present inputs."""
@@ -82,7 +92,7 @@ class Passes:
         if not any(row.name == name and stage.tier in row.tiers for row in self.table.stages):
             return
         fingerprint = self.fingerprint(stage.tier, name, self.tree)
-        if fingerprint != self.fingerprint(stage.tier, name, hashes_of_tree()):
+        if fingerprint != self.fingerprint(stage.tier, name, read_tree()):
             return
         passes = stored() | {f"{stage.tier}: {name}": fingerprint}
         # A run that is stopped here must not lose the earlier passes.
@@ -95,10 +105,12 @@ class Passes:
         files = {file: tree[file] for file in self.inputs.files_of(name, list(tree))}
         stages = self.table.select([tier], f"^{re.escape(name)}$")
         commands = [[stage.run, stage.expected_skips] for stage in stages]
+        suites = [files.pop(file) for file in list(files) if is_selected(file, SUITES)]
+        code = used_code(suites, [stage.run for stage in stages])
         settings = self.table.tiers[tier]
         # Such variables select tests, or make them smaller.
         given = {key: value for key, value in os.environ.items() if key.startswith(("PONOS_", "STRICT"))}
-        decisive = [files, commands, given | settings.environment, settings.expected_skips]
+        decisive = [files, commands, code, given | settings.environment, settings.expected_skips]
         return hashlib.sha256(json.dumps(decisive, sort_keys=True).encode()).hexdigest()[:20]
 
 
