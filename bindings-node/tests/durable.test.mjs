@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { EventEmitter, once } from "node:events";
 import { test } from "node:test";
 import { bytes, json, open, TaskKind, text, typedJson } from "@ponos/ponos";
-import { restoreError, storeError } from "../dist/stored_error.js";
+import { restoreError, storeError } from "./stored_error.mjs";
 
 const LIMIT = { timeout: 120_000 };
 const QUICK = { retries: 2, retryAfterMs: 1 };

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { json, open, setLogger } from "@ponos/ponos";
-import { restoreError, storeError } from "../dist/stored_error.js";
+import { restoreError, storeError } from "./stored_error.mjs";
 
 const LIMIT = { timeout: 120_000 };
 
