@@ -89,7 +89,7 @@ free_seeds() {
     echo "PONOS_SEED=$PONOS_SEED"
     rust_tests --filterset 'kind(lib) or test(/^(decoders|engine::scripts)::/)'
     tools/test/sim.sh test --run-ignored=all same_answers::
-    PROPTEST_CASES=20000 rust_tests --build=--lib --profile long --filterset 'test(sidecar::)'
+    PROPTEST_CASES=20000 rust_tests --profile long --filterset 'kind(lib) and test(sidecar::)'
     PONOS_PIPELINES=3000 test_python tests/system/sidecar/test_against_redis.py
 }
 
