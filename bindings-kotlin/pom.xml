@@ -18,8 +18,7 @@
   </scm>
 
   <properties>
-    <!-- All versions are the oldest supported ones: frameworks pin them, and a compiler cannot read much newer libraries. -->
-    <kotlin.version>2.2.21</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -32,12 +31,12 @@
     <dependency>
       <groupId>org.jetbrains.kotlinx</groupId>
       <artifactId>kotlinx-coroutines-core-jvm</artifactId>
-      <version>1.8.1</version>
+      <version>1.11.0</version>
     </dependency>
     <dependency>
       <groupId>org.jetbrains.kotlinx</groupId>
       <artifactId>kotlinx-serialization-json-jvm</artifactId>
-      <version>1.6.3</version>
+      <version>1.13.0</version>
     </dependency>
     <dependency>
       <groupId>net.java.dev.jna</groupId>
@@ -48,7 +47,7 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-extension-kotlin</artifactId>
-      <version>1.58.0</version>
+      <version>1.68.0</version>
       <optional>true</optional>
     </dependency>
   </dependencies>
@@ -61,7 +60,10 @@
         <artifactId>kotlin-maven-plugin</artifactId>
         <version>${kotlin.version}</version>
         <configuration>
-          <jvmTarget>17</jvmTarget>
+          <jvmTarget>25</jvmTarget>
+          <!-- Spring Boot 4.2 forces the compiler and the standard library of Kotlin 2.4 on a project. -->
+          <languageVersion>2.4</languageVersion>
+          <apiVersion>2.4</apiVersion>
           <sourceDirs>
             <sourceDir>${project.basedir}/src</sourceDir>
           </sourceDirs>

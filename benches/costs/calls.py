@@ -56,7 +56,7 @@ def allocation_counter() -> Path:
     BUILD_FOLDER.mkdir(parents=True, exist_ok=True)
     library = BUILD_FOLDER / "allocations.so"
     subprocess.run(
-        ["cc", "-O2", "-shared", "-fPIC", "-o", library, SOURCE_FOLDER / "allocations.c"], check=True
+        ["cc", "-std=gnu23", "-O2", "-shared", "-fPIC", "-o", library, SOURCE_FOLDER / "allocations.c"], check=True
     )
     return library
 

@@ -77,3 +77,6 @@ pub use panics::caught;
 pub use plain::{Misuse, Object, Plain};
 pub use runtime::{Held, Inside};
 pub use submit::{Submitted, local, place, submit};
+
+// Cargo.toml says why it is a dependency.
+use futures as _;

@@ -70,7 +70,7 @@ impl<F: FnOnce(Result<Plain>) + Send + 'static> Wake for Call<F> {
 
     fn wake_by_ref(self: &Arc<Self>) {
         let next = |state| Some(if matches!(state, IDLE | WOKEN) { WOKEN } else { WOKEN_AGAIN });
-        if self.state.fetch_update(Ordering::AcqRel, Ordering::Acquire, next) == Ok(IDLE) {
+        if self.state.try_update(Ordering::AcqRel, Ordering::Acquire, next) == Ok(IDLE) {
             self.owned.wake(self.clone());
         }
     }

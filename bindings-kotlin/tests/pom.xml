@@ -7,23 +7,23 @@
   <version>0</version>
 
   <properties>
-    <kotlin.version>2.2.21</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
   </properties>
 
-  <!-- Spring Boot 3.5 forces these versions on a project, whatever the jar asks for. So all tests run with them. -->
+  <!-- Spring Boot 4.2 forces these versions on a project, whatever the jar asks for. So all tests run with them. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
         <groupId>org.jetbrains.kotlinx</groupId>
         <artifactId>kotlinx-coroutines-bom</artifactId>
-        <version>1.8.1</version>
+        <version>1.11.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.jetbrains.kotlinx</groupId>
         <artifactId>kotlinx-serialization-bom</artifactId>
-        <version>1.6.3</version>
+        <version>1.11.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -54,12 +54,12 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-extension-kotlin</artifactId>
-      <version>1.58.0</version>
+      <version>1.68.0</version>
     </dependency>
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk-testing</artifactId>
-      <version>1.58.0</version>
+      <version>1.68.0</version>
     </dependency>
   </dependencies>
 
@@ -72,7 +72,7 @@
         <artifactId>kotlin-maven-plugin</artifactId>
         <version>${kotlin.version}</version>
         <configuration>
-          <jvmTarget>17</jvmTarget>
+          <jvmTarget>25</jvmTarget>
           <compilerPlugins>
             <plugin>kotlinx-serialization</plugin>
           </compilerPlugins>

@@ -34,7 +34,7 @@ export async function redis(context) {
     await once(server, "spawn").catch(() =>
       assert.fail(`there is no ${program}: run make develop, or name one in PONOS_REDIS_SERVER`),
     );
-    for (const end = Date.now() + 60_000; ; ) {
+    for (const end = Date.now() + 60_000; ;) {
       try {
         return await (await open(`${url}?connect_timeout=60s`)).close();
       } catch (error) {

@@ -306,7 +306,7 @@ test("info says how the stream and its groups are", async () => {
   await sink.next();
   let info = await stream.info();
   const isGiven = ({ lag, pending }) => lag === 0 && pending > 0;
-  for (const end = Date.now() + 60_000; !isGiven(info.groups[0]) && Date.now() < end; ) {
+  for (const end = Date.now() + 60_000; !isGiven(info.groups[0]) && Date.now() < end;) {
     await pause(5);
     info = await stream.info();
   }
@@ -359,7 +359,7 @@ test("what is opened with a signal that fires meanwhile fails with its reason, o
     }, reason);
   }
   const [group] = (await stream.info()).groups;
-  for (const end = Date.now() + 60_000; (await stream.info()).groups[0].consumers > 0; ) {
+  for (const end = Date.now() + 60_000; (await stream.info()).groups[0].consumers > 0;) {
     assert.ok(Date.now() < end, `${inspect(group)}`);
     await pause(5);
   }

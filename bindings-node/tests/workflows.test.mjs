@@ -44,7 +44,7 @@ test("a handler answers typed messages until it compensates", LIMIT, async (cont
   const codec = typedJson(BigInt);
   const undone = [];
   async function add(job) {
-    for (let sum = 0n; ; ) {
+    for (let sum = 0n; ;) {
       sum += await job.nextMessage("numbers", { codec });
       job.answerTo("numbers", { sum: Number(sum) }, { codec: json() });
     }

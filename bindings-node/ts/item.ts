@@ -74,7 +74,7 @@ export class StreamEvent<T> {
 
 /** Decodes headers. The lengths of the name and the value stand before each. */
 function* headers(of: Packed, from: number, end: number): Generator<[string, Uint8Array]> {
-  for (let at = from; at < end; ) {
+  for (let at = from; at < end;) {
     const value = at + 8 + of.view.getUint32(at, true);
     const next = value + of.view.getUint32(at + 4, true);
     yield [of.text.toString("utf8", at + 8, value), of.bytes.slice(value, next)];

@@ -92,7 +92,7 @@ export function unpack<H extends { readonly end: number }, I>(
   read: (head: H) => I,
 ): I[] {
   const [of, all]: [Packed, I[]] = [new Packed(bytes), []];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const head = new Head(of, at);
     all.push(read(head));
     at = head.end;

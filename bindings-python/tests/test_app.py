@@ -85,7 +85,7 @@ def test_other_languages_write_an_object_or_an_array(run, app, add):
 def test_every_sort_of_parameter_travels_and_dataclasses_are_restored(run, app):
     @app.task("all")
     async def every(
-        job: ponos.Job[Any], a: Point, /, *b: "Point", c: tuple[int, str], **d: Point | None
+        job: ponos.Job[Any], a: Point, /, *b: Point, c: tuple[int, str], **d: Point | None
     ) -> list[Point]:
         assert (job.kind, c) == ("all", (1, "one"))
         return [a, *b, *filter(None, d.values())]
@@ -128,8 +128,8 @@ def test_handlers_of_a_job_stay_as_they_are(app):
 
     def bare(anything): ...
     def typed(task: ponos.Job[int], more: int = 0): ...
-    def waits(task: "ponos.sync.Job[int]"): ...
-    def unknown(task: "MailJob"): ...  # noqa: F821
+    def waits(task: ponos.sync.Job[int]): ...
+    def unknown(task: MailJob): ...  # noqa: F821
     def loose(task: Any): ...
     @unpacks
     def wrapped(x: int, y: int): ...

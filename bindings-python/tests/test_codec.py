@@ -180,7 +180,7 @@ class Bytes:
         return data
 
 
-# Python 3.14 nests until its stack is full, which takes about 50,000 levels.
+# Python nests until its stack is full, which takes about 50,000 levels.
 TOO_DEEP = 150_000
 
 

@@ -1,4 +1,4 @@
-"""From Python 3.14 on, an annotation that cannot be evaluated needs no quotes. Earlier versions get the same programs with quotes."""
+"""An annotation that cannot be evaluated needs no quotes."""
 
 import subprocess
 import sys
@@ -100,22 +100,21 @@ async def print_receipt() -> Receipt:
 async def order(job: ponos.Job, cart: dict) -> int:
     return (await job.once("charge", charge)).n + (await job.once("print", print_receipt))["n"]
 """,
-}
-if sys.version_info >= (3, 12):
-    PROGRAMS["an alias"] = """
+    "an alias": """
 type Receipts = dict[str, Receipt]
 @app.task(retries=0)
 async def order(job: ponos.Job, receipts: Receipts) -> int:
     async def copy() -> Receipts:
         return receipts
     return (await job.once("copy", copy))["n"]
-"""
+""",
+}
 
 
 @pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", PROGRAMS)
-def test_an_annotation_that_cannot_be_evaluated_counts_as_any(name):
-    quotes = "from __future__ import annotations" if sys.version_info < (3, 14) else ""
+@pytest.mark.parametrize("quotes", ["", "from __future__ import annotations"], ids=["lazy", "quoted"])
+def test_an_annotation_that_cannot_be_evaluated_counts_as_any(name, quotes):
     command = [sys.executable, "-c", quotes + HEAD + PROGRAMS[name] + TAIL]
     run = subprocess.run(command, capture_output=True, text=True, timeout=300, check=False)
     assert run.stdout.strip() == "7", run.stderr

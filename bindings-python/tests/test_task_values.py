@@ -65,7 +65,7 @@ class Kitten(Cat):
 
 @dataclass
 class Tree:
-    children: "list[Tree | Cat]"
+    children: list[Tree | Cat]
     sort: str = field(default="tree", init=False)
 
 

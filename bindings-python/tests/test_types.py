@@ -153,11 +153,10 @@ WANTED = [
 ]
 
 
-@pytest.mark.parametrize("version", ["3.10", "3.11", "3.13"])
-def test_types_are_precise(tmp_path, version):
+def test_types_are_precise(tmp_path):
     program = tmp_path / "program.py"
     program.write_text(PROGRAM)
-    options = ["--strict", "--python-version", version, "--cache-dir", str(tmp_path / "cache")]
+    options = ["--strict", "--cache-dir", str(tmp_path / "cache")]
     command = [sys.executable, "-m", "mypy", *options, str(program)]
     said = subprocess.run(command, capture_output=True, text=True, check=False, cwd=tmp_path).stdout
     notes = [line.split('"')[1] for line in said.splitlines() if "Revealed type is" in line]

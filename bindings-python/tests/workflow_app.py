@@ -64,8 +64,6 @@ async def awaited_trip(job: ponos.Job[Any]) -> None:
             job.answer_to("bookings", Booking(max(first.day, booking.day)))
 
     try:
-        if not hasattr(asyncio, "TaskGroup"):  # Python 3.10
-            await book()
         async with asyncio.TaskGroup() as group:
             group.create_task(book())
             group.create_task(job.wait("departure"))

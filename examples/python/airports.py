@@ -25,7 +25,7 @@ AIRPORTS = 20  # the busiest ones
 Delays = dict[str, dict[str, list[int]]]  # by airport and day
 
 
-async def airport(job: "ponos.Job[Any]") -> None:
+async def airport(job: ponos.Job[Any]) -> None:
     """Counts what it is told, and answers who asks. What it keeps is stored together with the messages that it comes from."""
     totals, before = job.kept or ({"flights": 0, "late": 0}, [])
     since = time.time()
@@ -39,7 +39,7 @@ async def airport(job: "ponos.Job[Any]") -> None:
         job.keep([totals, owners])
 
 
-async def report(job: "ponos.Job[Any]") -> str:
+async def report(job: ponos.Job[Any]) -> str:
     """How a day was. Printing it fails now and then; a retry does not count again."""
     delays = job.payload["delays"]
 

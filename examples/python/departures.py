@@ -32,8 +32,8 @@ class Departures(NamedTuple):
     """What every part of the program opens: the flights and their totals, in one scope."""
 
     client: ponos.Client
-    flights: "ponos.Stream[Flight]"
-    totals: "ponos.Map[int]"
+    flights: ponos.Stream[Flight]
+    totals: ponos.Map[int]
 
 
 async def join(url: str) -> Departures:
@@ -76,7 +76,7 @@ async def count(url: str) -> None:
     await client.close()
 
 
-async def count_one(event: "ponos.Delivery[Flight]", totals: "ponos.Map[int]") -> bool:
+async def count_one(event: ponos.Delivery[Flight], totals: ponos.Map[int]) -> bool:
     """Adds a flight to the totals in one step with its acknowledgement, so that it is counted once, whatever happens
     to the consumer; whether it is counted by us."""
     origin, delay = event.value["origin"], event.value["delay"]
@@ -119,7 +119,7 @@ async def show(departures: Departures, flights: list[Flight]) -> bool:
     return verdict(counted_in(departures.totals), totals_of(flights))
 
 
-def counted_in(totals: "ponos.Map[int]") -> Totals:
+def counted_in(totals: ponos.Map[int]) -> Totals:
     """What the local copy says now, all of one revision."""
     counted = nothing()
     for key, number in totals.snapshot().items():
@@ -143,7 +143,7 @@ def nothing() -> Totals:
     return defaultdict(lambda: {"flights": 0, "late": 0, "delay": 0})
 
 
-def draw(now: str, totals: "ponos.Map[int]", seen: int, total: int) -> None:
+def draw(now: str, totals: ponos.Map[int], seen: int, total: int) -> None:
     rows = sorted(counted_in(totals).items(), key=lambda row: (-row[1]["flights"], row[0]))
     if not sys.stdout.isatty():
         busiest = ", ".join(f"{airport} {counts['flights']}" for airport, counts in rows[:3])

@@ -133,7 +133,7 @@ class FileStore:
             self.may_have_strays.clear()
             try:
                 is_done = await self.hand_over()
-            except (OSError, ponos.PonosError):
+            except OSError, ponos.PonosError:
                 log.exception("the hand-over has failed, and is tried again")
                 is_done = False
             if not is_done:

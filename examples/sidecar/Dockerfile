@@ -1,6 +1,6 @@
 # The command `ponos` as an image. From the root of the repository:
 #   docker build --file examples/sidecar/Dockerfile --tag ponos .
-FROM rust:1.95-bookworm AS build
+FROM rust:1.100-bookworm AS build
 WORKDIR /source
 COPY . .
 RUN cargo build --locked --profile dist --package ponos-cli && strip target/dist/ponos

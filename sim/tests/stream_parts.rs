@@ -6,7 +6,6 @@
 )]
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::convert::Infallible;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -71,7 +70,7 @@ async fn serve(stream: &Stream, arrivals: &Arc<Mutex<Arrivals>>) -> Serving {
         note(&mut arrivals.lock().unwrap(), &event);
         async {
             sleep(HANDLER_TIME).await;
-            Ok::<(), Infallible>(())
+            Ok::<(), !>(())
         }
     };
     let sink = SinkOptions::default().order(Order::ByKey(4));

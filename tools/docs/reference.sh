@@ -91,7 +91,7 @@ reference_go() {
 reference_kotlin() {
     needs_package kotlin
     # Dokka's own failOnWarning would also count `toString`, and the members that the compiler adds to each enum.
-    MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC ${MAVEN_OPTS:-}" \
+    MAVEN_OPTS="@$PWD/tools/packaging/short-lived.jvm ${MAVEN_OPTS:-}" \
         quietly '\[WARNING\]' 'Undocumented: .*/(toString|values|valueOf|entries)/#' \
         mvn --batch-mode --no-transfer-progress -Dmaven.repo.local="$PWD/target/maven" \
         --file "$settings/pom.xml" -Dponos.version="$version" -Dreference.output="$1" dokka:dokka

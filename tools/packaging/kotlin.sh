@@ -13,8 +13,7 @@ cd "$(dirname "$0")/../.."
 build=$PWD/target/kotlin
 installed=$PWD/target/installed/kotlin
 version=$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml)
-# These JVMs end before their optimising compiler pays off. Without that, the code cache has 48 MB by default, which Kotlin's compiler can fill.
-short_lived=(-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC)
+short_lived=$PWD/tools/packaging/short-lived.jvm
 
 # lock NAME: held until this shell or subshell ends. Stages of the tests run side by side; macOS has no flock, and only packages.
 lock() {
@@ -27,7 +26,7 @@ lock() {
 # With a repository of its own, so that a build for the tests never replaces a jar that the user has installed.
 maven() (
     lock maven
-    MAVEN_OPTS="${short_lived[*]} ${MAVEN_OPTS:-}" mvn --batch-mode --quiet -Dmaven.repo.local="$PWD/target/maven" \
+    MAVEN_OPTS="@$short_lived ${MAVEN_OPTS:-}" mvn --batch-mode --quiet -Dmaven.repo.local="$PWD/target/maven" \
         -Dkotlin.compiler.daemon=false "$@"
 )
 
@@ -91,7 +90,7 @@ compile() {
     maven --file bindings-kotlin/tests/pom.xml -Dprogram="$1" -Dponos.version="$version" -Dprogram.sources="$folder" \
         -Dprogram.output="$output" -Dmdep.outputFile="$output/jars" dependency:build-classpath kotlin:compile
     printf -- '-cp "%s"\n' "$output/classes:$(cat "$output/jars")" >"$output/options"
-    if [ "$1" != bench ]; then printf '%s\n' "${short_lived[@]}" >>"$output/options"; fi
+    if [ "$1" != bench ]; then cat "$short_lived" >>"$output/options"; fi
     echo "$sources" >"$output/sources"
 }
 
@@ -132,7 +131,7 @@ lint() {
     local ktlint=1.8.0
     [ -f "$build/ktlint-cli-$ktlint-all.jar" ] || maven org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
         -Dartifact="com.pinterest.ktlint:ktlint-cli:$ktlint:jar:all" -DoutputDirectory="$build"
-    java "${short_lived[@]}" --add-opens java.base/java.lang=ALL-UNNAMED -jar "$build/ktlint-cli-$ktlint-all.jar" --relative "$@" \
+    java "@$short_lived" --add-opens java.base/java.lang=ALL-UNNAMED -jar "$build/ktlint-cli-$ktlint-all.jar" --relative "$@" \
         bindings-kotlin/src/main bindings-kotlin/tests tests/programs/drivers/kotlin tests/programs/workers/kotlin tests/system/transactions/kotlin examples/kotlin examples/spring-boot docs/programs benches/bindings/kotlin
 }
 

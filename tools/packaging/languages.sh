@@ -13,7 +13,7 @@ languages_of() {
     elif command -v mvn >/dev/null && command -v jar >/dev/null; then
         languages=(python node go kotlin)
     else
-        echo "kotlin: skipped: it needs a JDK 17 and Maven" >&2
+        echo "kotlin: skipped: it needs a JDK 25 and Maven" >&2
         languages=(python node go)
     fi
 }

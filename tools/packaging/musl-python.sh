@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds a Python that runs on musl, to test the wheel for Alpine: musl-python.sh MUSL FOLDER
-# MUSL has Debian's packages of musl, unpacked. The source is that of Debian's Python, and the interpreter is FOLDER/python.
+# MUSL has Debian's packages of musl, unpacked. The source is that of the Python in Debian unstable, and the interpreter is FOLDER/python.
 set -euo pipefail
 
 musl=$1 folder=$2
@@ -16,7 +16,7 @@ apt() {
         -o "APT::Sandbox::User=$(id -un)" "$@"
 }
 
-sed 's/^Types:.*/Types: deb-src/' /etc/apt/sources.list.d/debian.sources >apt/sources/debian.sources
+sed 's/^Types:.*/Types: deb-src/; s/^Suites: bookworm .*/Suites: bookworm sid/' /etc/apt/sources.list.d/debian.sources >apt/sources/debian.sources
 apt update
 
 # unpack PACKAGE FOLDER: the source as its makers have released it.
@@ -28,7 +28,7 @@ unpack() {
     tar --extract --file "$file" --strip-components 1 --directory "$2"
 }
 
-unpack python3.11 .
+unpack python3.15 .
 unpack zlib/bookworm zlib
 
 sed -e "s,/usr/\(lib\|include\)/x86_64-linux-musl,$musl&,g" -e "s,/lib/ld-musl-x86_64.so.1,$loader," \

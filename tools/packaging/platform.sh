@@ -6,7 +6,7 @@
 # $platform is `other` on a machine without packages. $cross is empty if the platform is that of this machine.
 # shellcheck disable=SC2034 # the scripts that source this file read the variables
 
-# The oldest glibc that the shared libraries run on: that of RHEL 8, and the one that Node 20 itself needs.
+# The oldest glibc that the shared libraries run on: that of RHEL 8, and the one that Node itself needs.
 export PONOS_GLIBC=2.28
 # The first macOS for arm64.
 export MACOSX_DEPLOYMENT_TARGET=11.0

@@ -7,15 +7,15 @@ source tools/setup/path.sh
 source tools/setup/installers.sh
 
 setup_toolchains() {
-    require_version Rust 1.95 "$(rustc --version 2>/dev/null | cut -d ' ' -f 2)" "rustup installs and updates it"
-    require_version Python 3.11 "$(python3 --version 2>/dev/null | cut -d ' ' -f 2)"
-    require_version Node 20 "$(node --version 2>/dev/null | tr -d v)"
+    require_version Rust 1.100 "$(rustc --version 2>/dev/null | cut -d ' ' -f 2)" "rustup installs and updates it"
+    require_version Python 3.15 "$(python3 --version 2>/dev/null | cut -d ' ' -f 2)"
+    require_version Node 26 "$(node --version 2>/dev/null | tr -d v)"
     has cc || fail "a C compiler is needed, as cc: install gcc or clang"
     has npm || fail "npm is needed: install it with Node"
 }
 
 setup_go() {
-    require_version Go 1.26 "$(go version 2>/dev/null | cut -d ' ' -f 3 | sed 's/^go//')"
+    require_version Go 1.27 "$(go version 2>/dev/null | cut -d ' ' -f 3 | sed 's/^go//')"
     [ "$(go env CGO_ENABLED)" = 1 ] || fail "Go needs cgo: set CGO_ENABLED=1"
 }
 

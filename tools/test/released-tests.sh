@@ -36,9 +36,7 @@ run_node() {
     ln -s "$root/bindings-node/node_modules" "$released/bindings-node"
     local files
     mapfile -t files < <(find tests -name '*.test.*js' | sort)
-    # Node 20 cannot leave out a test by its name, so a function that does nothing replaces `test`.
-    sed -i -E "s/^ *test(\(\"($outdated)\")/(() => {})\1/" "${files[@]}"
-    node --test --test-concurrency=2 --test-reporter=spec "${files[@]}"
+    node --test --test-skip-pattern="^($outdated)$" --test-concurrency=2 --test-reporter=spec "${files[@]}"
 }
 
 # Go's tests are a part of the package, so they replace those in a copy of the installed module.

@@ -1,6 +1,6 @@
 module ponos-bench-olric
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/olric-data/olric v0.7.0

@@ -1,9 +1,9 @@
 module ponos-bench-pubsub
 
-go 1.26.0
+go 1.27.0
 
 require (
-	github.com/nats-io/nats.go v1.55.0
+	github.com/nats-io/nats.go v1.56.0
 	github.com/redis/go-redis/v9 v9.24.1
 	ponos-bench/measure v0.0.0
 )

@@ -1,6 +1,6 @@
 module ponos-bench-pulse
 
-go 1.26
+go 1.27.0
 
 require (
 	github.com/redis/go-redis/v9 v9.7.1

@@ -109,12 +109,7 @@ export interface ResyncedEvent {
  * `kind` tells which of them it is.
  */
 export type MapEvent<T> =
-  | SetEvent<T>
-  | DeleteEvent<T>
-  | ExpireEvent<T>
-  | ClearEvent
-  | SyncedEvent
-  | ResyncedEvent;
+  SetEvent<T> | DeleteEvent<T> | ExpireEvent<T> | ClearEvent | SyncedEvent | ResyncedEvent;
 
 /** A value that a peer has announced. */
 export interface Announcement<T> {

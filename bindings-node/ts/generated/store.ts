@@ -290,7 +290,7 @@ export class Store<T> extends Named<T> {
 
   /** Yields the entries of all keys: see `page`. */
   async *[Symbol.asyncIterator](): AsyncGenerator<records.StoreEntry<T>, void, undefined> {
-    for (let entries = await this.page(""); entries.length > 0; ) {
+    for (let entries = await this.page(""); entries.length > 0;) {
       yield* entries;
       entries = await this.page(entries[entries.length - 1]?.key ?? "");
     }

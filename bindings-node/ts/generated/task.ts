@@ -369,7 +369,7 @@ export class Task<T> extends Held<T> {
     after?: string | null,
     options?: CallOptions,
   ): AsyncGenerator<records.OutputItem, void, undefined> {
-    for (let items = await this.nextOutput(after ?? "", options); items.length > 0; ) {
+    for (let items = await this.nextOutput(after ?? "", options); items.length > 0;) {
       yield* items;
       items = await this.nextOutput(items[items.length - 1]?.cursor ?? "", options);
     }

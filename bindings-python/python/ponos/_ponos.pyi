@@ -2,9 +2,7 @@
 
 from asyncio import Future
 from types import GenericAlias
-from typing import Any, Generic, TypeVar, final, overload
-
-from typing_extensions import Self, disjoint_base  # noqa: UP035 (as for 3.10)
+from typing import Any, Generic, Self, TypeVar, disjoint_base, final, overload
 
 from .events import Delivery, Event, Merged, StreamEvent
 

@@ -23,7 +23,7 @@ from datetime import datetime, timedelta
 from os import PathLike, fspath
 from types import EllipsisType as NotGiven
 from types import UnionType
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeVar, overload
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, Self, TypeVar, overload
 
 from ._ponos import Delivery, Event, Handle, Merged, StreamEvent
 from .checkpoint import encode_any, form_of
@@ -110,8 +110,6 @@ from .thread_job import thread_job
 from .unreadable import read_stored
 
 if TYPE_CHECKING:
-    from typing_extensions import Self  # noqa: UP035 (there is none in the typing of 3.10)
-
     from .events import _MapEvent as MapEvent
     from .sync.calls import Job as SyncJob
 else:

@@ -41,7 +41,7 @@ def _encoded(codec: Checked[Any], value: object) -> tuple[bytes, object]:
     """The bytes, and what they were made of: the value, or its plain form if the codec refuses it."""
     try:
         data = codec.encode(value)
-    except (TypeError, InvalidError):
+    except TypeError, InvalidError:
         if value is None:
             return b"", None
         value = plain(value)
@@ -100,7 +100,7 @@ def _is_written_as_it_is(value: object, arrived: object) -> bool:
     """Whether only the usual losses of JSON have changed it, such as a tuple that is a list now."""
     try:
         return bool(json.decode(json.encode(value)) == arrived)
-    except (TypeError, InvalidError):
+    except TypeError, InvalidError:
         return False
 
 

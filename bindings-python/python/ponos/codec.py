@@ -60,7 +60,7 @@ class Checked(Generic[V]):
             raise TypeError(f"the values here are {wanted}, not {given}: {shown(value)}")
         try:
             return self._write(value)
-        except (PonosError, TypeError):
+        except PonosError, TypeError:
             raise
         except Exception as error:
             raise InvalidError(f"the codec {self.name!r} cannot write the value: {error!r:.600}") from error

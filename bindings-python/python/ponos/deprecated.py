@@ -9,7 +9,8 @@ from collections.abc import Callable, Coroutine, Generator, Iterator
 from dataclasses import replace
 from functools import wraps
 from inspect import isawaitable, iscoroutinefunction
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, Self, TypeVar
+from warnings import deprecated
 from zlib import crc32
 
 from ._call_site import may_await
@@ -17,26 +18,6 @@ from ._call_site import may_await
 __all__ = ["Unpackable", "awaitable", "deprecated", "renamed", "still_awaited"]
 
 T = TypeVar("T")
-
-if TYPE_CHECKING:
-    from typing_extensions import Self, deprecated  # noqa: UP035 (neither is in the standard library of 3.10)
-else:
-
-    def deprecated(message: str) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
-        """Makes a function warn when it is called, as `warnings.deprecated` does from Python 3.13 on."""
-
-        def mark(function: Callable[..., Any]) -> Callable[..., Any]:
-            def warns(*args: Any, **named: Any) -> Any:
-                warnings.warn(message, DeprecationWarning, stacklevel=2)
-                return function(*args, **named)
-
-            async def awaited(*args: Any, **named: Any) -> Any:
-                warnings.warn(message, DeprecationWarning, stacklevel=2)
-                return await function(*args, **named)
-
-            return wraps(function)(awaited if iscoroutinefunction(function) else warns)
-
-        return mark
 
 
 def renamed(old: str, new: str, value: T) -> T:

@@ -1,9 +1,7 @@
 """@generated from the source of the native half by `make generate`: the events of maps and streams."""
 
 from types import GenericAlias
-from typing import Any, ClassVar, Generic, Literal, TypeAlias, TypeVar, final
-
-from typing_extensions import Self, disjoint_base  # noqa: UP035 (as for 3.10)
+from typing import Any, ClassVar, Generic, Literal, Self, TypeAlias, TypeVar, disjoint_base, final
 
 from .calls import DeliveryCalls
 from .record import Data

@@ -13,7 +13,6 @@ from typing import Any
 
 from .error import PonosError
 from .errors import InvalidError
-from .run import GROUP
 
 #: How many characters of a message are kept, how many of the innermost frames, and the packages whose frames are not.
 MESSAGE, FRAMES, OURS = 2_000, 8, ("ponos", "ponos.app", "ponos.django", "ponos.celery", "asyncio")
@@ -45,7 +44,7 @@ def named_by_path(error: BaseException) -> Exception:
 
 def described_members(error: BaseException) -> str:
     """A line for each error of a group. Its own text only counts them."""
-    if not isinstance(error, GROUP):
+    if not isinstance(error, BaseExceptionGroup):
         return ""
     lines = [f"with {_said(member)}" for member in islice(_members(error), MAX_GROUP_MEMBERS)]
     return "".join(lines).encode(errors="backslashreplace").decode()
@@ -55,7 +54,7 @@ def _members(group: Any) -> Iterator[BaseException]:
     pending = [group]
     while pending:
         error = pending.pop()
-        if isinstance(error, GROUP):
+        if isinstance(error, BaseExceptionGroup):
             pending.extend(reversed(error.exceptions))
         else:
             yield error

@@ -4,13 +4,10 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar
+from typing import Any, ClassVar, Generic, Self, TypeVar
 
 from ._ponos import Handle
 from .runtime import do, is_due
-
-if TYPE_CHECKING:
-    from typing_extensions import Self  # noqa: UP035 (there is none in the typing of 3.10)
 
 T = TypeVar("T")
 

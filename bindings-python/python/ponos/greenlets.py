@@ -119,7 +119,7 @@ def _trace_switches(hub: Any) -> None:
             if loop is not None:  # also that of `asyncio.run` in a handler, which ours would replace
                 task = asyncio.current_task(loop)
                 paused[origin] = loop, task
-                if task is not None:  # from Python 3.14 on, it is kept by thread too
+                if task is not None:  # it is kept by thread too
                     asyncio._leave_task(loop, task)
                 asyncio._set_running_loop(None)
         elif target in paused:

@@ -182,7 +182,7 @@ class Handlers(Generic[V]):
 
     async def _run(self) -> None:
         """Hands in what handlers have done, and begins what is there for them, until the end."""
-        self._pump_cancels = getattr(asyncio.current_task(), "cancelling", lambda: 0)  # from Python 3.11 on
+        self._pump: Any = asyncio.current_task()
         self._loop = asyncio.get_running_loop()
         self._context = copy_context()
         waits: asyncio.Future[None] | None = None
@@ -327,7 +327,7 @@ class Handlers(Generic[V]):
     def _is_own_cancel(self, given: Any, error: asyncio.CancelledError) -> bool:
         """Whether the program has cancelled the handler, and not the core. That counts as a failure."""
         # The end of an event loop cancels all tasks, in any order.
-        is_ending = self._over or self._is_closing or self._pump_cancels() > 0
+        is_ending = self._over or self._is_closing or self._pump.cancelling() > 0
         if is_ending or isinstance(error, SuspendedError) or _current.get().level not in GO_ON:
             return False
         return not self._has_compensated(given, described(error))

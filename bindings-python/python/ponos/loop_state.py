@@ -13,7 +13,7 @@ from typing import Any
 
 def context_of(owner: Any) -> Context | None:
     """That of a task, a timer or a callback."""
-    if hasattr(owner, "get_context"):  # from Python 3.12 on
+    if hasattr(owner, "get_context"):
         parts = [owner.get_context()]
     else:
         parts = [owner._context] if hasattr(owner, "_context") else gc.get_referents(owner)
@@ -57,7 +57,7 @@ def is_blocked(task: Any) -> bool:
 
 def awaits_only(task: Any, tasks: set[Any]) -> bool:
     """Whether nothing but the end of some of these tasks can wake a blocked task, apart from a timer."""
-    futures = list(_awaited_by(task, tasks) or [task._fut_waiter])
+    futures = list(_awaited_by(task) or [task._fut_waiter])
     while futures:
         future = futures.pop()
         if future in tasks or future.done():
@@ -68,7 +68,7 @@ def awaits_only(task: Any, tasks: set[Any]) -> bool:
     return True
 
 
-def _awaited_by(task: Any, tasks: set[Any]) -> Any:
+def _awaited_by(task: Any) -> Any:
     """The futures behind `asyncio.wait`, the end of a `TaskGroup`, or `as_completed`."""
     for frame in frames_of(task):
         match frame.f_globals.get("__name__"), frame.f_code.co_name:
@@ -77,17 +77,5 @@ def _awaited_by(task: Any, tasks: set[Any]) -> Any:
             case "asyncio.taskgroups", "__aexit__":
                 return getattr(frame.f_locals.get("self"), "_tasks", None)
             case "asyncio.tasks", "_wait_for_one":
-                names = frame.f_locals
-                return getattr(names.get("self"), "_todo", None) or _feeding(names.get("done"), tasks)
-    return None
-
-
-def _feeding(queue: object, tasks: set[Any]) -> Any:
-    """Before Python 3.13, only the callback that fills the queue of `as_completed` knows its futures."""
-    for task in tasks:
-        for callback, _ in task._callbacks or ():
-            if getattr(callback, "__qualname__", "") == "as_completed.<locals>._on_completion":
-                cells = dict(zip(callback.__code__.co_freevars, callback.__closure__, strict=True))
-                if "done" in cells and "todo" in cells and cells["done"].cell_contents is queue:
-                    return cells["todo"].cell_contents
+                return getattr(frame.f_locals.get("self"), "_todo", None)
     return None

@@ -138,13 +138,13 @@ class Once:
 
     async def _try_on_loop(self) -> Any:
         task: Any = asyncio.current_task()
-        # Python 3.10 does not count cancellations. One that is yet to be raised is counted already.
-        cancels = task.cancelling() - task._must_cancel if hasattr(task, "cancelling") else None
+        # A cancellation that is yet to be raised is counted already.
+        cancels = task.cancelling() - task._must_cancel
         try:
             with around_steps.get()(self._name), from_origin(self._try):
                 result = await (self._call() if self._timeout is None else self._call_in_task(self._timeout))
         except BaseException as error:
-            if not _is_failure(error, is_cancelled=cancels is None or task.cancelling() > cancels):
+            if not _is_failure(error, is_cancelled=task.cancelling() > cancels):
                 self._abandon()
                 raise
             if await self._fail(error) == "raise":

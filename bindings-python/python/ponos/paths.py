@@ -44,5 +44,5 @@ def publish(package: str) -> None:
 def _move(member: Any, path: str) -> None:
     line = vars(member).get("__firstlineno__")
     member.__module__ = sys.intern(path)  # so that a pickle has the text once
-    if line is not None:  # Python 3.13 drops it with the old module, and `inspect` needs it
+    if line is not None:  # Python drops it with the old module, and `inspect` needs it
         member.__firstlineno__ = line

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import builtins
 import threading
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -15,9 +14,6 @@ from .greenlets import track_descendants
 
 #: A resident may catch errors for ever.
 MAX_CALL_ERRORS = 10_000
-
-#: Python 3.10 has no groups of exceptions.
-GROUP: Any = getattr(builtins, "BaseExceptionGroup", ())
 
 
 @dataclass(slots=True, eq=False)
@@ -75,13 +71,13 @@ def blame(job: Any, failure: BaseException) -> None:
             # The process may be ending, or the call was refused for its name.
             with suppress(PonosError, TypeError, UnicodeError):
                 job._tell("job.blame", known[1])
-        elif isinstance(error, GROUP):
+        elif isinstance(error, BaseExceptionGroup):
             errors.extend(error.exceptions)
         else:
             errors.append(error.__context__ if error.__cause__ is None else error.__cause__)
 
 
 def _is_only_cancel(error: Any) -> bool:
-    if isinstance(error, GROUP):
+    if isinstance(error, BaseExceptionGroup):
         return all(map(_is_only_cancel, error.exceptions))
     return isinstance(error, TaskCancelledError)

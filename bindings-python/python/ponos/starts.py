@@ -3,10 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import TYPE_CHECKING, Literal, TypeAlias, TypedDict
-
-if TYPE_CHECKING:
-    from typing_extensions import ReadOnly
+from typing import Literal, ReadOnly, TypeAlias, TypedDict
 
 
 class Behind(TypedDict):

@@ -21,7 +21,6 @@ from types import BuiltinFunctionType, MemberDescriptorType, SimpleNamespace
 from typing import Any
 from uuid import UUID
 
-from .run import GROUP
 from .stand_ins import Headers, Record, Response
 from .unreadable import warn_of_copy
 
@@ -149,7 +148,7 @@ class _Snapshot:
         bases = [kind for kind in type(error).__mro__ if issubclass(kind, BaseException)]
         classes = [_name_of(kind) for kind in bases[:-1]]
         computed = [name for kind in bases for name, member in vars(kind).items() if isdatadescriptor(member)]
-        is_group = isinstance(error, GROUP)
+        is_group = isinstance(error, BaseExceptionGroup)
         names = ["message"] if is_group else computed
         fields = self._attributes(error, [*names, *vars(error)], depth)
         if error.__cause__ is not None:
@@ -283,7 +282,7 @@ def _stored_json(text: str) -> dict[str, Any] | None:
             "layout": layout,
             "end": text[len(text.rstrip()) :],
         }
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 
@@ -425,7 +424,9 @@ def _instance(kind: Any, fields: dict[str, Any]) -> BaseException:
     native = kind
     while not isinstance(vars(native).get("__new__"), BuiltinFunctionType):
         native = native.__base__
-    error: BaseException = native.__new__(kind, *(fields["args"] if issubclass(kind, GROUP) else ()))
+    error: BaseException = native.__new__(
+        kind, *(fields["args"] if issubclass(kind, BaseExceptionGroup) else ())
+    )
     for name, value in fields.items():
         # The text of an `OSError` shows a file name that was set to `None`.
         is_unset = isinstance(getattr(kind, name, None), MemberDescriptorType) and _has(error, name, value)

@@ -55,7 +55,7 @@ def _is_busy_executor(thread: threading.Thread) -> bool:
         return False
     if frame.f_code.co_name != "_worker" or "work_item" in frame.f_locals:
         return True
-    # From Python 3.13 on, work for a sleeping thread does not pass through the queue.
+    # Work for a sleeping thread does not pass through the queue.
     with suppress(KeyError, AttributeError):
         executor = frame.f_locals["executor_reference"]()
         return bool(executor._idle_semaphore._value < len(executor._threads))

@@ -92,4 +92,4 @@ def _end(call: Any, jobs: list[Any], order: list[int | None], results: object, c
             return [place, None, described(result)]
         return [place, encoded_result(job._codec, job, result)]
 
-    call._ask("job.end_gathered", list(map(end_of, chain(order, repeat(None)), results)))
+    call._ask("job.end_gathered", list(map(end_of, chain(order, repeat(None)), results, strict=False)))

@@ -18,8 +18,7 @@ pub(super) struct WrongLogins {
 
 impl WrongLogins {
     fn key(&self, address: IpAddr) -> Option<IpAddr> {
-        Some(address)
-            .filter(|_| self.by_address.len() < ADDRESSES || self.by_address.contains_key(&Some(address)))
+        (self.by_address.len() < ADDRESSES || self.by_address.contains_key(&Some(address))).then_some(address)
     }
 
     /// Whether an address has to wait. Its login is then not even checked, or it could go on guessing.

@@ -23,7 +23,7 @@ async function collectPlans(step) {
   const box = dialog("Checking what a retry repeats", bar, html("footer", { class: "row" }, stop));
   const plans = [];
   try {
-    for (let cursor; cursor !== null; ) {
+    for (let cursor; cursor !== null;) {
       const found = await step(cursor);
       if (!box.open) return;
       plans.push(...found.tasks);

@@ -71,7 +71,7 @@ async function sweep(title, query) {
   const box = dialog(title, bar, html("footer", { class: "row" }, stop));
   const tally = { matched: 0, changed: 0, followers: 0, isComplete: false, until: query.until };
   try {
-    for (let cursor = ""; box.open && !tally.isComplete; ) {
+    for (let cursor = ""; box.open && !tally.isComplete;) {
       const at_most = query.dry_run ? null : Number(query.at_most) - tally.matched;
       const step = await act("pool/bulk", { ...query, cursor, at_most, until: tally.until });
       tally.until = step.until_at;

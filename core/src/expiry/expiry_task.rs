@@ -1,7 +1,6 @@
 //! The expiry task of a client: it stores [alarms](ponos_model::alarm), and handles the due alarms of all clients.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::convert::Infallible;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -133,7 +132,7 @@ impl Agenda {
         Ok(())
     }
 
-    async fn keep_storing(&self) -> Infallible {
+    async fn keep_storing(&self) -> ! {
         loop {
             self.alarm_added.notified().await;
             while let Err(error) = self.store_alarms().await {
@@ -177,7 +176,7 @@ impl Agenda {
         });
     }
 
-    async fn keep_visiting(&self) -> Infallible {
+    async fn keep_visiting(&self) -> ! {
         tokio::select! {
             biased;
             () = self.until_alarm() => {}

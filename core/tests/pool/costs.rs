@@ -1,7 +1,6 @@
 //! What a pool costs a Redis server: commands and time of a task, memory of one that waits, and what idle workers ask.
 #![allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
 
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -35,7 +34,7 @@ fn count(done: &Arc<AtomicUsize>) -> Handlers {
     let done = done.clone();
     let work = move |_: Job| {
         done.fetch_add(1, Ordering::Relaxed);
-        async { Ok::<_, Infallible>(()) }
+        async { Ok::<_, !>(()) }
     };
     Handlers::new().on("work", work)
 }

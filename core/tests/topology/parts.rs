@@ -101,9 +101,9 @@ async fn after_each_loss_of_a_shard_parts_behave_as_one() -> Result<()> {
     let mut cluster = Cluster::start(0, STEADY);
     let (url, began) = (cluster.url(), Instant::now());
     let restarts = async {
-        for phase in 0..PHASE_COUNT {
+        for (phase, node) in cluster.nodes[..PHASE_COUNT].iter_mut().enumerate() {
             sleep_until(began + PHASE_TIME * phase as u32 + FAULT_AFTER).await;
-            tokio::task::block_in_place(|| cluster.nodes[phase].restart());
+            tokio::task::block_in_place(|| node.restart());
         }
     };
     let (many, one, ()) = tokio::join!(

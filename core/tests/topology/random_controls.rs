@@ -4,7 +4,6 @@
 #![allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
 
 use std::collections::BTreeSet;
-use std::convert::Infallible;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -123,7 +122,7 @@ impl Program {
                 note(&log, job.payload(), job.kind(), group);
                 async {
                     sleep(TASK_TIME).await;
-                    Ok::<_, Infallible>(())
+                    Ok::<_, !>(())
                 }
             };
             let handlers = KINDS.iter().fold(Handlers::new(), |all, kind| all.on(kind, handler.clone()));
@@ -133,7 +132,7 @@ impl Program {
             let log = log.clone();
             self.stream.serve(group, move |event: Delivery, _| {
                 note(&log, &event.payload(), group, "consumer");
-                async { Ok::<_, Infallible>(()) }
+                async { Ok::<_, !>(()) }
             })
         });
         Ok((try_join_all(workers).await?, try_join_all(servings).await?))

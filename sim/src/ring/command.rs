@@ -46,7 +46,6 @@ fn wanted(mut words: impl Iterator<Item = String>) -> Result<Wanted, String> {
 }
 
 /// Does what the words of a command line say.
-#[must_use]
 pub fn obey(words: impl Iterator<Item = String>) -> ExitCode {
     let wanted = match wanted(words) {
         Ok(wanted) => wanted,

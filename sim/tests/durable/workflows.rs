@@ -613,7 +613,7 @@ fn a_replay_may_cancel_the_loser_of_a_race_before_it_has_begun() {
 fn a_winner_that_came_while_no_handler_ran_waits_for_the_loser_to_begin() {
     async fn order(job: Job, world: World) -> Result<()> {
         let loser = async {
-            sleep(seconds(job.payload().len() as u64)).await;
+            sleep(seconds(job.payload()[0].into())).await;
             job.wait("offer", None).await
         };
         tokio::select! {
@@ -628,7 +628,7 @@ fn a_winner_that_came_while_no_handler_ran_waits_for_the_loser_to_begin() {
             let pool = client.pool("p").await?;
             let world = World::default();
             let _worker = world.deploy(&pool, order).await?;
-            let task = pool.enqueue("order", "x".repeat(loser_seconds)).await?;
+            let task = pool.enqueue("order", vec![loser_seconds]).await?;
             sleep(seconds(30)).await;
             assert_eq!(task.info().await?.state, TaskState::Waiting);
             assert_eq!(task.checkpoints().await?.len(), 2);

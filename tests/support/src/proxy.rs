@@ -250,7 +250,7 @@ impl Control {
     /// Counts a request, and closes if it was the last.
     fn closes_now(&self) -> bool {
         let left =
-            self.last_request.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1));
+            self.last_request.try_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1));
         if left == Ok(1) {
             self.closed.store(true, Ordering::SeqCst);
             self.cuts.send_modify(|cuts| *cuts += 1);

@@ -18,7 +18,16 @@ def test_work_is_on_time(engine, endings, start, tmp_path, monkeypatch):
     endings.callback(shutil.rmtree, folder)
     offset = folder / "offset"
     offset.write_bytes(bytes(8))
-    run("cc", "-shared", "-fPIC", f'-DOFFSET_FILE="{offset}"', "-o", folder / "clock.so", HERE / "clock.c")
+    run(
+        "cc",
+        "-std=gnu23",
+        "-shared",
+        "-fPIC",
+        f'-DOFFSET_FILE="{offset}"',
+        "-o",
+        folder / "clock.so",
+        HERE / "clock.c",
+    )
     monkeypatch.setenv("LD_PRELOAD", str(folder / "clock.so"))
     urls = {
         "memory": lambda: "memory://",

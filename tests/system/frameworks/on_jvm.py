@@ -13,8 +13,11 @@ README = "bindings-kotlin/README.md"
 #: Not the user's own, so that a test never replaces a jar that they have installed.
 REPOSITORY = ROOT / "target/frameworks/maven"
 GRADLE_HOME = ROOT / "target/frameworks/gradle-home"
-#: These JVMs end before their optimising compiler pays off.
-SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC"
+SHORT_LIVED = " ".join(
+    line
+    for line in (ROOT / "tools/packaging/short-lived.jvm").read_text().splitlines()
+    if line.startswith("-")
+)
 #: No daemon may outlive the test.
 GRADLE_PROPERTIES = f"""
 org.gradle.daemon=false

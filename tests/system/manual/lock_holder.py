@@ -30,7 +30,7 @@ async def freeze(result: object) -> object:
 async def report(work: Awaitable[object]) -> None:
     try:
         await work
-    except (ponos.ConflictError, ponos.FencedError, asyncio.CancelledError):
+    except ponos.ConflictError, ponos.FencedError, asyncio.CancelledError:
         print("ended refused", flush=True)
         raise
     print("ended written", flush=True)

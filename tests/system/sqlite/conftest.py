@@ -35,7 +35,9 @@ def disk_library(tmp_path_factory: pytest.TempPathFactory) -> Path:
     if sys.platform != "linux" or not Path("/proc/self/fd").exists():
         pytest.skip("disk.c needs Linux and its /proc")
     library = tmp_path_factory.mktemp("disk") / "disk.so"
-    subprocess.run(["cc", "-shared", "-fPIC", "-Wall", "-o", library, HERE / "disk.c"], check=True)
+    subprocess.run(
+        ["cc", "-std=gnu23", "-shared", "-fPIC", "-Wall", "-o", library, HERE / "disk.c"], check=True
+    )
     return library
 
 

@@ -33,7 +33,7 @@ def count_orders(django_db: None) -> Any:
 @pytest.fixture
 def announced(django_db: None) -> Iterator[list[str]]:
     """The ids for which `task_enqueued` is sent."""
-    from django_tasks.signals import task_enqueued
+    from django.tasks.signals import task_enqueued
 
     def receive(task_result: Any, **_: object) -> None:
         ids.append(task_result.id)
@@ -64,7 +64,7 @@ def stored(shop: Shop) -> list[str]:
 def test_tasks_commit_and_roll_back_with_the_rows(
     shop: Shop, count_orders: Any, announced: list[str]
 ) -> None:
-    from django_tasks.exceptions import TaskResultDoesNotExist
+    from django.tasks.exceptions import TaskResultDoesNotExist
 
     with suppress(Undo), transaction.atomic():
         place(count_orders, "rolled back")

@@ -16,7 +16,7 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-extension-kotlin</artifactId>
-      <version>1.58.0</version>
+      <version>1.68.0</version>
     </dependency>
   </dependencies>
 

@@ -76,9 +76,5 @@ def main(folder: Path) -> None:
 
 if __name__ == "__main__":
     with warnings.catch_warnings(record=True) as caught:
-        # Its annotations are for Django 6. The backport's types take fewer arguments, so pdoc shows them as they are written.
-        warnings.filterwarnings(
-            "ignore", r"Error parsing type annotation .* for ponos\.django\..*Too many arguments"
-        )
         main(Path(sys.argv[1]))
     sys.exit("\n".join(str(each.message) for each in caught) or None)

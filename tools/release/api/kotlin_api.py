@@ -12,8 +12,7 @@ from functools import cached_property
 from listing import ROOT, Broken, Surface, ToolError, lines_of, output, version
 
 PROGRAM = ROOT / "tools/release/api/kotlin"
-#: These JVMs end before their optimising compiler pays off.
-SHORT_LIVED = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+SHORT_LIVED = f"@{ROOT / 'tools/packaging/short-lived.jvm'}"
 
 
 @dataclass
@@ -82,7 +81,7 @@ class Kotlin(Surface):
 
     @cached_property
     def lines(self) -> list[str]:
-        printed = output("java", *SHORT_LIVED, "-cp", self.class_path(), PROGRAM / "Declarations.java")
+        printed = output("java", SHORT_LIVED, "-cp", self.class_path(), PROGRAM / "Declarations.java")
         return sorted(printed.splitlines())
 
     def listing(self) -> str:

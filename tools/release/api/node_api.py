@@ -39,7 +39,7 @@ class Node(Compiled):
 
     def compile(self, program: Path) -> subprocess.CompletedProcess[str]:
         options = {"strict": True, "exactOptionalPropertyTypes": True, "noEmit": True, "skipLibCheck": True}
-        target = {"module": "NodeNext", "target": "ES2022", "lib": ["ES2024", "ESNext.Disposable"]}
+        target = {"module": "NodeNext", "target": "ES2025", "lib": ["ES2025", "ESNext.Disposable"]}
         types = {"types": ["node"], "typeRoots": [str(MODULES / "@types")]}
         project = {"compilerOptions": options | target | types, "files": [program.name]}
         (program.parent / "tsconfig.json").write_text(json.dumps(project))

@@ -9,8 +9,7 @@ from mutant import Test
 from suite import HANG_SECONDS, BindingSuite, Verdict, read_verdict, source_of
 
 COMPILED_TESTS = ROOT / "target/installed/kotlin/tests"
-#: These JVMs end before their optimising compiler pays off.
-SHORT_LIVED = ["-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m", "-XX:+UseSerialGC"]
+SHORT_LIVED = f"@{ROOT / 'tools/packaging/short-lived.jvm'}"
 LONG_TAG = '@Tag("long")'
 
 
@@ -24,14 +23,14 @@ class KotlinSuite(BindingSuite):
     def build(self) -> None:
         if not (COMPILED_TESTS / "options").exists():
             raise NoAnswer("the tests of Kotlin are not compiled: run `make ci ONLY='kotlin: tests'`")
-        maven = ["env", f"MAVEN_OPTS={' '.join(SHORT_LIVED)}", "mvn", "--batch-mode", "--quiet"]
+        maven = ["env", f"MAVEN_OPTS={SHORT_LIVED}", "mvn", "--batch-mode", "--quiet"]
         settings = [f"-Dmaven.repo.local={ROOT}/target/maven", "-Dkotlin.compiler.daemon=false"]
         output_of([*maven, *settings, "kotlin:compile"], self.copy / "bindings-kotlin")
 
     def run_test(self, test: Test) -> Verdict:
         jars = (COMPILED_TESTS / "jars").read_text().strip()
         class_path = [str(self.copy / "target/kotlin/classes"), str(COMPILED_TESTS / "classes"), jars]
-        java = ["java", *SHORT_LIVED, "--class-path", os.pathsep.join(class_path)]
+        java = ["java", SHORT_LIVED, "--class-path", os.pathsep.join(class_path)]
         junit = ["org.junit.platform.console.ConsoleLauncher", "execute", "--disable-ansi-colors"]
         method = f"--select-method=tests.{Path(test.program).stem}#{test.name}"
         ended = run([*java, *junit, method], limit_seconds=HANG_SECONDS)

@@ -9,23 +9,19 @@ from_conda() {
     [ -x "$1/bin/$2" ] || micromamba create --yes --quiet --prefix "$1" --channel conda-forge "${@:3}"
 }
 
-# django_with PYTHON REQUIREMENT…: the tests of ponos.django, with this version of Python and these packages.
+# django_with REQUIREMENT…: the tests of ponos.django, with these packages.
 django_with() {
-    local python=python$1 place=$frameworks/django
-    if ! "$python" --version >/dev/null 2>&1; then
-        from_conda "$frameworks/python$1" python "python=$1"
-        python=$frameworks/python$1/bin/python
-    fi
-    "$python" -m venv --clear "$place"
-    "$place/bin/pip" install --quiet --no-compile target/packages/*.whl pytest gunicorn "${@:2}"
+    local place=$frameworks/django
+    python3 -m venv --clear "$place"
+    "$place/bin/pip" install --quiet --no-compile target/packages/*.whl pytest gunicorn "$@"
     env -u PYTHONDONTWRITEBYTECODE PYTHONPYCACHEPREFIX="$place/cache" \
         "$place/bin/pytest" -p no:cacheprovider tests/system/frameworks/test_django.py tests/system/frameworks/on_gunicorn.py
 }
 
 test_django_versions() {
-    django_with 3.12 'django==6.0.*'
-    django_with 3.13 'django==6.1.*'
-    django_with 3.10 'django==4.2.*' 'django-tasks==0.12.*'
+    django_with 'django==6.1.*'
+    django_with 'django==6.0.*'
+    django_with 'django==5.2.*' 'django-tasks==0.12.*'
 }
 
 # They have a place of their own, because both patch what other tests use.

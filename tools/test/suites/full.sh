@@ -41,16 +41,6 @@ on_server() {
     test_python tests/system/stored_data
 }
 
-# on_python VERSION: the quick tests of the binding, and those of annotations, on the installed wheel.
-on_python() {
-    local home=$PONOS_SERVERS/python-$1
-    from_conda "$home" python "python=$1"
-    "$home/bin/python" -m venv --clear "$home/venv"
-    "$home/venv/bin/pip" install --quiet target/packages/*.whl -r tools/setup/requirements/pytest.txt
-    PONOS_TIER='test' "$home/venv/bin/python" -m pytest -p no:cacheprovider bindings-python/tests
-    "$home/venv/bin/python" -m pytest -p no:cacheprovider bindings-python/tests/test_lazy_annotations.py
-}
-
 on_newest_postgres() {
     from_conda "$PONOS_SERVERS/postgres" postgres postgresql=18
     export PONOS_POSTGRES_BIN=$PONOS_SERVERS/postgres/bin

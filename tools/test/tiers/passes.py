@@ -30,7 +30,7 @@ class Inputs:
     entries: dict[str, list[str]]
 
     @classmethod
-    def read(cls, path: Path) -> "Inputs":
+    def read(cls, path: Path) -> Inputs:
         """Reads the table."""
         data = tomllib.loads(path.read_text())
         return cls(data["lists"], {entry["stages"]: entry["reads"] for entry in data["inputs"]})

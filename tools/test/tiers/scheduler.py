@@ -95,7 +95,7 @@ def has_room(stage: Stage, running: list[Process], table: Table) -> bool:
     return busy.count(stage.lane) < table.lanes[stage.lane].width
 
 
-def run(stages: list[Stage], table: Table, prelude: str, logs: Path) -> Generator[Outcome, None, None]:
+def run(stages: list[Stage], table: Table, prelude: str, logs: Path) -> Generator[Outcome]:
     """Starts each stage when those that it needs have passed and its lane has room. Earlier stages go first."""
     waiting = list(stages)
     running: list[Process] = []

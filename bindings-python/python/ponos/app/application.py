@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import AsyncExitStack, asynccontextmanager
 from datetime import timedelta
 from functools import partial
-from typing import TYPE_CHECKING, Any, Generic, ParamSpec, Protocol, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Generic, ParamSpec, Protocol, TypeVar, Unpack, overload
 
 from .. import hosting, log_text, system
 from ..calls import Client, Job, Pool, Worker
@@ -28,15 +28,9 @@ from .retries import retried_if
 from .task_function import TaskFunction, explain_missing_methods, handler_of
 
 if TYPE_CHECKING:
-    import typing_extensions
-    from typing_extensions import Unpack
-
     from .. import sync
 
-    V = typing_extensions.TypeVar("V", default=Any)
-else:
-    V = TypeVar("V")
-
+V = TypeVar("V", default=Any)
 P = ParamSpec("P")
 R = TypeVar("R")
 H = TypeVar("H", bound="Callable[[Job[Any]], object] | Callable[[sync.Job[Any]], object]")

@@ -134,7 +134,7 @@ def run(app: App[Any], metrics: str | None) -> None:
         while not working.done():
             try:
                 loop.run_until_complete(working)
-            except (SystemExit, KeyboardInterrupt):
+            except SystemExit, KeyboardInterrupt:
                 # asyncio raises these out of the loop if any task does, such as one that a handler has started.
                 if working.done() or signal.getsignal(signal.SIGINT) is signal.default_int_handler:
                     raise

@@ -8,15 +8,12 @@ from collections.abc import Awaitable, Callable, Mapping
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING, Any, Literal, TypeVar, cast
+from typing import Any, Literal, Self, TypeVar, cast
 
 from .. import hosting
 from ..calls import Job, Pool
 from ..options import TaskOptions
 from .awaiting import is_async, on_event_loop, then
-
-if TYPE_CHECKING:
-    from typing_extensions import Self  # noqa: UP035 (there is none in the typing of 3.10)
 
 F = TypeVar("F", bound=Callable[[Any], object])
 P = TypeVar("P")

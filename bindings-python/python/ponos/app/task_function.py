@@ -7,7 +7,7 @@ import inspect
 from collections.abc import Awaitable, Callable, Coroutine
 from datetime import timedelta
 from functools import partial, update_wrapper
-from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, Self, TypeVar, Unpack, overload
 
 from .. import hosting
 from ..calls import Job
@@ -19,8 +19,6 @@ from .enqueued import Enqueued
 from .typed_job import TypedJob
 
 if TYPE_CHECKING:
-    from typing_extensions import Self, Unpack  # noqa: UP035 (neither is in the standard library of 3.10)
-
     from .. import sync
     from .interface import Application
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from .. import TaskOptions
@@ -55,11 +55,11 @@ def translate(
 def seconds_until(when: float | timedelta | datetime | str) -> float:
     """0 for a time that has passed."""
     if isinstance(when, (datetime, str)):
-        when = _with_zone(when) - datetime.now(timezone.utc)  # noqa: UP017 (3.10 has no UTC)
+        when = _with_zone(when) - datetime.now(UTC)
     return max(when.total_seconds() if isinstance(when, timedelta) else when, 0)
 
 
 def _with_zone(moment: datetime | str) -> datetime:
     """Celery reads a time without a zone as UTC, whatever its setting `timezone` says."""
     moment = datetime.fromisoformat(moment) if isinstance(moment, str) else moment
-    return moment if moment.tzinfo else moment.replace(tzinfo=timezone.utc)  # noqa: UP017 (3.10 has no UTC)
+    return moment if moment.tzinfo else moment.replace(tzinfo=UTC)

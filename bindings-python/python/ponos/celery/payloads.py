@@ -78,7 +78,7 @@ def write_error(error: BaseException) -> list[Any]:
     """The module, the name and the arguments of an exception."""
     try:
         arguments = write(error.args)
-    except (EncodeError, Unsupported):
+    except EncodeError, Unsupported:
         arguments = [repr(each) for each in error.args]
     return [type(error).__module__, type(error).__qualname__, arguments]
 

@@ -168,7 +168,7 @@ class AsyncResult:
                     time.sleep(_POLL_SECONDS)
             except NotFoundError:
                 time.sleep(_POLL_SECONDS)
-            except (ConflictError, errors.TimeoutError):
+            except ConflictError, errors.TimeoutError:
                 continue  # its state says how it has ended
 
     def revoke(self, terminate: bool = False, **_how: object) -> None:

@@ -98,7 +98,7 @@ class Task:
         with serving(self, request):
             try:
                 return self.run(*args, **kwargs)
-            except (Retry, Ignore):
+            except Retry, Ignore:
                 raise
             except tuple(self.dont_autoretry_for):
                 raise

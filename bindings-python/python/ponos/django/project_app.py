@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from typing import TYPE_CHECKING, Any
+from typing import Any, Unpack
 
 from .. import App, Client, Pool, Worker, WorkOptions, json, sync
 from ..app.connection import Connection
@@ -14,9 +14,6 @@ from .database import close_before_maintenance, url_of
 from .defaults import Defaults, apply_declaration, declaration_of
 from .handlers import add_handlers
 from .options import BackendOptions
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 
 class ProjectApp(App[Any]):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 from django import conf  # stubtest would load the settings if they were a global name
@@ -97,4 +97,4 @@ def _errors(info: TaskInfo, attempts: list[Attempt]) -> list[TaskError]:
 def _as_datetime(seconds: float | None) -> datetime | None:
     if seconds is None:
         return None
-    return datetime.fromtimestamp(seconds, timezone.utc if conf.settings.USE_TZ else None)  # noqa: UP017 (3.10 has no UTC)
+    return datetime.fromtimestamp(seconds, UTC if conf.settings.USE_TZ else None)

@@ -21,7 +21,7 @@ from datetime import datetime, timedelta
 from os import PathLike, fspath
 from types import EllipsisType as NotGiven
 from types import UnionType
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, TypeVar, final, overload
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, Literal, Self, TypeVar, final, overload
 
 from .._ponos import Event, Handle, Merged, StreamEvent
 from ..blocking import Handled, answer, do
@@ -106,8 +106,6 @@ from ..unreadable import read_stored
 from .feed import Feed
 
 if TYPE_CHECKING:
-    from typing_extensions import Self  # noqa: UP035 (there is none in the typing of 3.10)
-
     from ..events import _MapEvent as MapEvent
 else:
     MapEvent = Event  # type checkers tell its kinds apart

@@ -1,6 +1,5 @@
 //! Handlers of another language: its loop fetches calls and reports their ends, and a watchdog notices if it does not.
 
-use std::convert::Infallible;
 use std::time::Duration;
 
 use ponos_model::handler::call::{CancelLevel, PATIENCE, StopReason, Terms};
@@ -112,7 +111,7 @@ impl<W: Work> Runtime<W> {
 
     /// Keeps the timers and watches the language. The owner of a runtime runs this for as long as that lives.
     /// `on_silence` gets the time for which the language owes a fetch, and `on_blocked` is called when that is too long.
-    pub async fn drive(&self, on_silence: impl Fn(Duration), on_blocked: impl Fn()) -> Infallible {
+    pub async fn drive(&self, on_silence: impl Fn(Duration), on_blocked: impl Fn()) -> ! {
         tokio::select! {
             biased;
             never = self.keep_time() => never,
@@ -120,7 +119,7 @@ impl<W: Work> Runtime<W> {
         }
     }
 
-    async fn watch_language(&self, on_silence: impl Fn(Duration), on_blocked: impl Fn()) -> Infallible {
+    async fn watch_language(&self, on_silence: impl Fn(Duration), on_blocked: impl Fn()) -> ! {
         let mut probed = time::machine();
         let mut before = Duration::ZERO;
         loop {

@@ -1,6 +1,5 @@
 //! The lease of a worker or consumer: the clock and the waiting around `model/src/handler/lease.rs`. An engine only stores heartbeats.
 
-use std::convert::Infallible;
 use std::future::pending;
 use std::sync::Arc;
 use std::time::Duration;
@@ -80,7 +79,7 @@ impl Lease {
         position: impl Fn() -> Option<P>,
         report: impl Fn(bool),
         duty: impl Fn(Duty) -> F,
-    ) -> Infallible {
+    ) -> ! {
         let next_duty = |rules: &mut Rules, now| match rules.renew(now, engine()) {
             Some(beat) => Ok(Duty::Renew(beat)),
             None if rules.looks(now) => Ok(Duty::Look),
@@ -107,7 +106,7 @@ impl Lease {
         }
     }
 
-    async fn watch(&self, report: impl Fn(bool)) -> Infallible {
+    async fn watch(&self, report: impl Fn(bool)) -> ! {
         loop {
             if let Some(term) = self.term() {
                 self.leaves(Some(term)).await;

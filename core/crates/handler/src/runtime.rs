@@ -1,6 +1,5 @@
 //! The lock, the timers and the waiting around the model of calls.
 
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -165,7 +164,7 @@ impl<W: Work> Runtime<W> {
     }
 
     /// Ends time limits, graces and leases in time.
-    pub(crate) async fn keep_time(&self) -> Infallible {
+    pub(crate) async fn keep_time(&self) -> ! {
         loop {
             let (due, term) = self.update(|state| {
                 let due = state.calls.next_deadline();

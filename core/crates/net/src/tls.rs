@@ -28,6 +28,15 @@ use x509_cert::der::Encode;
 use ponos_base::text;
 use ponos_base::url::TlsFiles;
 
+/// The algorithms of all TLS connections, to servers and between peers.
+#[expect(
+    deprecated,
+    reason = "the provider with post-quantum key exchange adds a large C library to each install from source"
+)]
+pub fn cryptography() -> CryptoProvider {
+    crypto::ring::default_provider()
+}
+
 /// Makes TLS connections to one server.
 pub struct Tls {
     connector: TlsConnector,
@@ -50,7 +59,7 @@ pub enum Check {
 pub fn client_config(files: &TlsFiles, revocations: Option<&Path>, check: Check) -> Result<ClientConfig> {
     let provider = Arc::new(CryptoProvider {
         signature_verification_algorithms: *curve_p521::ALL_ALGORITHMS,
-        ..crypto::ring::default_provider()
+        ..cryptography()
     });
     let config = ClientConfig::builder_with_provider(provider.clone())
         .with_safe_default_protocol_versions()
@@ -147,7 +156,7 @@ impl Verifier {
         server: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Option<HandshakeSignatureValid> {
-        let key = version_1::parse(server)?.tbs_certificate.subject_public_key_info.to_der().ok()?;
+        let key = version_1::parse(server)?.tbs_certificate().subject_public_key_info().to_der().ok()?;
         let key = SubjectPublicKeyInfoDer::from(key);
         let key = webpki::RawPublicKeyEntity::try_from(&key).ok()?;
         let (_, algorithms) =
@@ -230,7 +239,9 @@ fn has_name(certificate: &CertificateDer<'_>, name: &ServerName<'_>) -> bool {
 /// The host names among the alternative names of a certificate, or else its common name.
 fn names(certificate: &CertificateDer<'_>) -> Vec<String> {
     if let Some(old) = version_1::parse(certificate) {
-        return common_name(&old.tbs_certificate.subject.to_der().unwrap_or_default()).into_iter().collect();
+        return common_name(&old.tbs_certificate().subject().to_der().unwrap_or_default())
+            .into_iter()
+            .collect();
     }
     let Ok(certificate) = webpki::EndEntityCert::try_from(certificate) else { return Vec::new() };
     let alternative: Vec<_> = certificate.valid_dns_names().map(str::to_owned).collect();

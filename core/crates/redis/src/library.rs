@@ -54,7 +54,7 @@ impl Availability {
         let calls = self.script_calls.fetch_add(1, Ordering::Relaxed) + 1;
         let later = (calls * RETRY_FACTOR).min(calls + MAX_CALLS_BETWEEN_ATTEMPTS);
         let postpone = |next| (next <= calls).then_some(later);
-        self.next_attempt.fetch_update(Ordering::Relaxed, Ordering::Relaxed, postpone).is_ok()
+        self.next_attempt.try_update(Ordering::Relaxed, Ordering::Relaxed, postpone).is_ok()
     }
 
     pub(crate) fn note_loaded(&self) {

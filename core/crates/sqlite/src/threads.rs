@@ -1,6 +1,5 @@
 //! The backend: one thread that commits all waiting commands together, and one that reads, so that no read waits for a flush.
 
-use std::convert::Infallible;
 use std::future::ready;
 use std::path::Path;
 use std::sync::Arc;
@@ -109,7 +108,7 @@ impl Sqlite {
     }
 
     /// Reports an outage if no process commits for a while. A long queue alone is none.
-    async fn report_standstill(&self) -> Infallible {
+    async fn report_standstill(&self) -> ! {
         time::sleep_awake(time::awake() + STANDSTILL_DELAY).await;
         let mut last = None;
         loop {

@@ -3,7 +3,6 @@
 //! a handler that never asks for messages.
 
 use std::collections::VecDeque;
-use std::convert::Infallible;
 use std::future::pending;
 use std::sync::Arc;
 
@@ -63,7 +62,7 @@ impl Mail {
 
 impl Runner {
     #[boxed]
-    pub(super) async fn fetch_mail(&self, run: &Run) -> Infallible {
+    pub(super) async fn fetch_mail(&self, run: &Run) -> ! {
         loop {
             run.until(|control| control.mail.has_updates).await;
             if self.receive(run, false).await.is_err() {

@@ -1,6 +1,5 @@
 //! A worker's membership: it joins, renews its lease, evicts dead workers, and leaves.
 
-use std::convert::Infallible;
 use std::sync::Arc;
 
 use ponos_base::time;
@@ -100,7 +99,7 @@ impl Runner {
     }
 
     #[boxed]
-    pub(super) async fn keep_lease(self: &Arc<Self>) -> Infallible {
+    pub(super) async fn keep_lease(self: &Arc<Self>) -> ! {
         let report = |holds| {
             if holds {
                 tracing::info!(pool = self.pool.name(), "the worker has its lease again");

@@ -1,6 +1,5 @@
 //! A consumer whose events go to the handler runtime: it brings the events, and answers each as its handler has ended.
 
-use std::convert::Infallible;
 use std::fmt::Display;
 use std::future::pending;
 use std::pin::pin;
@@ -134,7 +133,7 @@ impl Consumer {
     }
 
     /// Restarts the `ack_wait` of events for as long as their handlers run, and cancels those that an operator has taken away.
-    async fn keep_events(&self) -> Infallible {
+    async fn keep_events(&self) -> ! {
         loop {
             tokio::select! {
                 biased;
@@ -153,7 +152,7 @@ impl Consumer {
     }
 
     /// Competes for the limit, until closing begins.
-    async fn request_permits(&self) -> Infallible {
+    async fn request_permits(&self) -> ! {
         tokio::select! {
             biased;
             () = self.runtime.until(Condition::IsClosing) => self.member.withdraw(),

@@ -33,7 +33,7 @@ fn set(call: &mut Call<'_>) -> Answer {
     let words = call.words;
     let (data, now) = call.data();
     let hash: &mut Hash = data.make(&words[1], now)?;
-    let new = words[2..].chunks_exact(2).filter(|pair| hash.set(pair[0].clone(), pair[1].clone()));
+    let new = words[2..].as_chunks().0.iter().filter(|[field, value]| hash.set(field.clone(), value.clone()));
     Ok(Reply::count(new.count()))
 }
 

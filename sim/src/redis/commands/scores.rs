@@ -55,11 +55,11 @@ fn add(call: &mut Call<'_>) -> Answer {
     if fresh && rises {
         return Err(Reply::error("ERR GT, LT, and/or NX options at the same time are not compatible"));
     }
-    let pair = |pair: &[Bytes]| {
-        let score = float(&pair[0]).ok_or_else(|| Reply::error("ERR value is not a valid float"))?;
-        Ok((score, pair[1].clone()))
+    let pair = |[score, member]: &[Bytes; 2]| {
+        let score = float(score).ok_or_else(|| Reply::error("ERR value is not a valid float"))?;
+        Ok((score, member.clone()))
     };
-    let pairs = pairs.chunks_exact(2).map(pair).collect::<Result<Vec<_>, Reply>>()?;
+    let pairs = pairs.as_chunks().0.iter().map(pair).collect::<Result<Vec<_>, Reply>>()?;
     let (data, now) = call.data();
     if known && data.read::<Scores>(&words[1], now)?.is_none() {
         return Ok(Reply::Int(0));

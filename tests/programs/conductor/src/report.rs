@@ -30,7 +30,6 @@ impl Report {
     }
 
     /// Prints the count; the exit code of the program.
-    #[must_use]
     pub fn end(&self) -> std::process::ExitCode {
         println!("in {:.1} s", self.start.elapsed().as_secs_f64());
         println!("{} passed, {} failed", self.passed, self.failed.len());

@@ -1,5 +1,5 @@
 module ponos-driver
 
-go 1.24
+go 1.27.0
 
 require github.com/ponos-dev/ponos-go v0.5.0

@@ -58,7 +58,7 @@ class Process:
         change = until(self._stop_or_exit, "the process to stop")
         return change.si_code == os.CLD_STOPPED
 
-    def _stop_or_exit(self) -> "os.waitid_result | None":
+    def _stop_or_exit(self) -> os.waitid_result | None:
         return os.waitid(os.P_PID, self.pid, os.WSTOPPED | os.WEXITED | os.WNOHANG | os.WNOWAIT)
 
     def tell(self) -> None:

@@ -54,7 +54,7 @@ class Server:
         assert self.process.poll() is None, f"{self.command[0]} has ended:\n{self._log_tail()}"
         try:
             return self.is_ready()
-        except (OSError, subprocess.CalledProcessError):
+        except OSError, subprocess.CalledProcessError:
             return False
 
     def _log_tail(self) -> str:

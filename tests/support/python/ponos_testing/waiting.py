@@ -68,7 +68,7 @@ def until_passes(
     while True:
         try:
             return attempt()
-        except (AssertionError, OSError):
+        except AssertionError, OSError:
             if time.monotonic() >= deadline:
                 raise
         time.sleep(poll_seconds)

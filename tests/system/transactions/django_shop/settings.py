@@ -7,7 +7,7 @@ from ponos_testing.pages import block
 
 SECRET_KEY = "for tests"
 USE_TZ = True
-INSTALLED_APPS = ["django_tasks", "ponos.django", "django_shop"]
+INSTALLED_APPS = ["ponos.django", "django_shop"]
 
 _POSTGRES = {"ENGINE": "django.db.backends.postgresql", "HOST": "127.0.0.1", "USER": "ponos"}
 DATABASES = {

@@ -1,5 +1,5 @@
 from django.db import connection
-from django_tasks import task
+from django.tasks import task
 
 
 @task

@@ -15,7 +15,7 @@
     <dependency>
       <groupId>org.jetbrains.kotlin</groupId>
       <artifactId>kotlin-metadata-jvm</artifactId>
-      <version>2.2.21</version>
+      <version>2.5.0</version>
     </dependency>
   </dependencies>
 </project>

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use p521::ecdsa::signature::hazmat::PrehashVerifier;
 use p521::ecdsa::{Signature, VerifyingKey};
 use rustls::SignatureScheme;
-use rustls::crypto::{self, WebPkiSupportedAlgorithms};
+use rustls::crypto::WebPkiSupportedAlgorithms;
 use rustls::pki_types::{AlgorithmIdentifier, InvalidSignature, SignatureVerificationAlgorithm, alg_id};
 use sha2::{Digest, Sha256, Sha384, Sha512};
 
@@ -27,7 +27,7 @@ static OWN: [&dyn SignatureVerificationAlgorithm; 3] = [
 
 /// The algorithms of `ring`, and these.
 pub(super) static ALL_ALGORITHMS: LazyLock<WebPkiSupportedAlgorithms> = LazyLock::new(|| {
-    let of_ring = crypto::ring::default_provider().signature_verification_algorithms;
+    let of_ring = super::cryptography().signature_verification_algorithms;
     let scheme = (SignatureScheme::ECDSA_NISTP521_SHA512, &OWN[..1]);
     WebPkiSupportedAlgorithms {
         all: [of_ring.all, &OWN].concat().leak(),

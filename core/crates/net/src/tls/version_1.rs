@@ -15,8 +15,8 @@ const MAX_INTERMEDIATES: u8 = 4;
 /// The certificate, if it has version 1.
 pub(super) fn parse(certificate: &CertificateDer<'_>) -> Option<Certificate> {
     let parsed = Certificate::from_der(certificate).ok()?;
-    let fields = &parsed.tbs_certificate;
-    (fields.version == Version::V1 && fields.extensions.is_none()).then_some(parsed)
+    let fields = parsed.tbs_certificate();
+    (fields.version() == Version::V1 && fields.extensions().is_none()).then_some(parsed)
 }
 
 /// Checks that signatures lead from a server's certificate to a trusted one, through those that the server has sent.
@@ -34,7 +34,7 @@ pub(super) fn verify(
         let may_sign = |issuer: &&Certificate| is_plain_authority(issuer, intermediates);
         // A root of version 1 cannot say that it is an authority.
         let mut roots =
-            trusted.iter().filter(|root| may_sign(root) || root.tbs_certificate.version == Version::V1);
+            trusted.iter().filter(|root| may_sign(root) || root.tbs_certificate().version() == Version::V1);
         if roots.any(|root| has_signed(root, subject)) {
             return Ok(());
         }
@@ -49,7 +49,7 @@ fn parse_all(certificates: &[CertificateDer<'_>]) -> Vec<Certificate> {
 }
 
 fn check_dates(certificate: &Certificate, now: UnixTime) -> Result<(), CertificateError> {
-    let validity = certificate.tbs_certificate.validity;
+    let validity = certificate.tbs_certificate().validity();
     match now.as_secs() {
         now if now < validity.not_before.to_unix_duration().as_secs() => Err(CertificateError::NotValidYet),
         now if now > validity.not_after.to_unix_duration().as_secs() => Err(CertificateError::Expired),
@@ -59,10 +59,10 @@ fn check_dates(certificate: &Certificate, now: UnixTime) -> Result<(), Certifica
 
 /// Whether it may sign above this many other authorities. One with a restriction that is not examined here may not.
 fn is_plain_authority(certificate: &Certificate, intermediates: u8) -> bool {
-    let fields = &certificate.tbs_certificate;
-    let Ok(Some((_, constraints))) = fields.get::<BasicConstraints>() else { return false };
-    let Ok(usage) = fields.get::<KeyUsage>() else { return false };
-    let is_restricted = fields.extensions.iter().flatten().any(|extension| {
+    let fields = certificate.tbs_certificate();
+    let Ok(Some((_, constraints))) = fields.get_extension::<BasicConstraints>() else { return false };
+    let Ok(usage) = fields.get_extension::<KeyUsage>() else { return false };
+    let is_restricted = fields.extensions().into_iter().flatten().any(|extension| {
         let is_examined = [BasicConstraints::OID, KeyUsage::OID].contains(&extension.extn_id);
         (extension.critical && !is_examined)
             || [NameConstraints::OID, ExtendedKeyUsage::OID].contains(&extension.extn_id)
@@ -74,17 +74,17 @@ fn is_plain_authority(certificate: &Certificate, intermediates: u8) -> bool {
 }
 
 fn has_signed(issuer: &Certificate, subject: &Certificate) -> bool {
-    let key = &issuer.tbs_certificate.subject_public_key_info;
+    let key = issuer.tbs_certificate().subject_public_key_info();
     let algorithm = ALL_ALGORITHMS.all.iter().find(|algorithm| {
         *algorithm.public_key_alg_id() == *contents(&key.algorithm)
-            && *algorithm.signature_alg_id() == *contents(&subject.signature_algorithm)
+            && *algorithm.signature_alg_id() == *contents(subject.signature_algorithm())
     });
-    let Some((algorithm, signed)) = algorithm.zip(subject.tbs_certificate.to_der().ok()) else {
+    let Some((algorithm, signed)) = algorithm.zip(subject.tbs_certificate().to_der().ok()) else {
         return false;
     };
-    issuer.tbs_certificate.subject == subject.tbs_certificate.issuer
+    issuer.tbs_certificate().subject() == subject.tbs_certificate().issuer()
         && algorithm
-            .verify_signature(key.subject_public_key.raw_bytes(), &signed, subject.signature.raw_bytes())
+            .verify_signature(key.subject_public_key.raw_bytes(), &signed, subject.signature().raw_bytes())
             .is_ok()
 }
 

@@ -59,7 +59,7 @@ pub struct Migration {
 /// The settings on a board, and its groups of workers.
 fn read_settings(cell: &[u8]) -> Option<(Settings, Vec<String>)> {
     let ((slots, lease), (codec, groups)): ((SlotId, u64), (SmolStr, _)) = unpack(cell)?;
-    Some((Settings { slots, lease, codec }, groups)).filter(|_| slots.is_power_of_two())
+    slots.is_power_of_two().then_some((Settings { slots, lease, codec }, groups))
 }
 
 fn row(table: Table, key: Key, value: impl Into<Bytes>) -> Row {

@@ -42,7 +42,7 @@ pub struct History<'a>(pub &'a [u8]);
 
 impl History<'_> {
     fn ends(self) -> impl Iterator<Item = Mark> {
-        let numbers = self.0.get(8..).unwrap_or_default().as_chunks().0.chunks_exact(2);
+        let numbers = self.0.get(8..).unwrap_or_default().as_chunks().0.as_chunks::<2>().0.iter();
         numbers
             .map(|pair| Mark { generation: u64::from_be_bytes(pair[0]), count: u64::from_be_bytes(pair[1]) })
     }

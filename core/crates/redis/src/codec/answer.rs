@@ -62,7 +62,7 @@ pub(crate) fn parts(value: &Value) -> &[Value] {
 
 /// The value of a name in a map.
 pub(crate) fn field<'a>(map: &'a Value, name: &str) -> Option<&'a Value> {
-    parts(map).chunks_exact(2).find(|pair| text(&pair[0]) == Some(name)).map(|pair| &pair[1])
+    parts(map).as_chunks().0.iter().find(|[key, _]| text(key) == Some(name)).map(|[_, value]| value)
 }
 
 /// The next cursor and the items of an answer to `SCAN` or `HSCAN`.

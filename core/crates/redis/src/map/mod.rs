@@ -127,7 +127,7 @@ impl RedisMap {
         let bytes = fields.iter().map(length).sum();
         asked.learn(count, bytes);
         let mut lists = Vec::new();
-        for field in fields.chunks_exact(2) {
+        for field in fields.as_chunks::<2>().0 {
             if let [Value::Text(key), Value::Text(stored)] = field
                 && records::map::is_key(key)
                 && let Ok(Stored::Long(_, Segments { count, .. })) = records::map::decode_entry(stored)

@@ -182,7 +182,7 @@ impl Opening<'_> {
         let mut count = ItemCount::new(KeyType::Hash);
         let mut fields = Vec::new();
         while let Some(page) = pages.next().await? {
-            let new = page.chunks_exact(2).filter(|cell| count.add(cell));
+            let new = page.as_chunks::<2>().0.iter().filter(|cell| count.add(*cell));
             fields.extend(new.map(|cell| (cell[0].clone(), cell[1].clone())));
         }
         if !has_count(self.link, key, &count).await? {

@@ -119,8 +119,7 @@ impl Configs {
     }
 
     fn from_pem(ca: &[u8], cert: &[u8], key: &[u8]) -> Result<Self, Box<dyn std::error::Error>> {
-        let (provider, mut roots) =
-            (Arc::new(rustls::crypto::ring::default_provider()), RootCertStore::empty());
+        let (provider, mut roots) = (Arc::new(ponos_net::tls::cryptography()), RootCertStore::empty());
         for authority in CertificateDer::pem_slice_iter(ca) {
             roots.add(authority?)?;
         }

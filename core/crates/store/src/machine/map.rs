@@ -9,7 +9,6 @@ use ponos_model::map::txn::{self, Decision, Write};
 use ponos_model::map::value::{Entry, Key, Position, Shape};
 use ponos_model::op_id::OpId;
 use ponos_model::policy::{DEFAULT_LOG_LEN, Policy};
-use smallvec::smallvec;
 
 use super::catalog;
 use super::command::MapLimits;
@@ -123,7 +122,7 @@ fn decide(
     let certain = |effects| Ok(Decision { effects, matched: true });
     Ok(match write {
         Write::One { key, op } => match decide_op(tx, map, key, op, context)? {
-            Outcome::Applied(effect) => certain(smallvec![effect]),
+            Outcome::Applied(effect) => certain([effect].into()),
             Outcome::Unchanged => certain(Effects::new()),
             Outcome::Refused(refusal) => Err(refusal),
         },
@@ -177,7 +176,7 @@ fn next_change(map: &mut Map, now: u64, id: OpId, Decision { effects, matched }:
     map.head.writer = id.writer;
     map.head.seq = id.seq;
     let change = Change { revision: map.head.revision, id, matched, effects };
-    Batch { generation: map.head.generation, at: now, changes: smallvec![change] }
+    Batch { generation: map.head.generation, at: now, changes: [change].into() }
 }
 
 /// Begins a generation, because the store may have lost changes: see [`ponos_model::map::bridge`].
@@ -187,7 +186,7 @@ fn bridge(map: &mut Map, now: u64) -> Batch {
     map.head.revision += (map.head.generation - before) * SKIPPED;
     let change =
         Change { revision: map.head.revision, id: map.last_id(), matched: true, effects: Effects::new() };
-    Batch { generation: map.head.generation, at: before, changes: smallvec![change] }
+    Batch { generation: map.head.generation, at: before, changes: [change].into() }
 }
 
 /// Removes a map, whatever its codec. Copies learn of it as of a clear.
@@ -201,7 +200,7 @@ fn destroy(tx: &mut Transaction<'_>, object: &Object, request: &Request) -> Verd
     if map.head.keys == 0 {
         return unchanged;
     }
-    let clear = Decision { effects: smallvec![Effect::Clear], matched: true };
+    let clear = Decision { effects: [Effect::Clear].into(), matched: true };
     let batch = next_change(&mut map, tx.now, request.id, clear);
     tx.announce(object, Event::Changed(batch));
     Verdict::Applied { position: map.position(), matched: true }

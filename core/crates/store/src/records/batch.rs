@@ -83,8 +83,9 @@ pub fn is_head(message: &Bytes) -> bool {
 
 /// The history of a stream's incarnation, up to its last event.
 pub fn lineage(bytes: &Bytes, last: u64) -> Lineage {
-    let begins = |begins: &[u8]| Some(EventId { generation: u64_at(begins, 0)?, seq: u64_at(begins, 8)? });
-    Lineage::new(bytes.chunks_exact(16).filter_map(begins).collect(), last)
+    let begins =
+        |begins: &[u8; 16]| Some(EventId { generation: u64_at(begins, 0)?, seq: u64_at(begins, 8)? });
+    Lineage::new(bytes.as_chunks().0.iter().filter_map(begins).collect(), last)
 }
 
 /// Reads a batch from its head and its events.

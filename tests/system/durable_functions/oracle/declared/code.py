@@ -31,8 +31,8 @@ class Node:
     retries: int | None = None
     #: Whether `job.rename` comes before the call.
     declares_rename: bool = False
-    calls: list["Node"] = field(default_factory=list)
-    blocks: list[list["Node"]] = field(default_factory=list)
+    calls: list[Node] = field(default_factory=list)
+    blocks: list[list[Node]] = field(default_factory=list)
 
 
 Block = list[Node]

@@ -8,7 +8,6 @@
 //! Bytes are read and dealt with under one lock, so it does not matter who does it.
 
 use std::collections::VecDeque;
-use std::convert::Infallible;
 use std::io::{ErrorKind, Result};
 use std::pin::{Pin, pin};
 use std::sync::Arc;
@@ -248,7 +247,7 @@ impl Mux {
         }
     }
 
-    async fn limit_parking(&self) -> Infallible {
+    async fn limit_parking(&self) -> ! {
         loop {
             self.has_parked.notified().await;
             while self.outbox.lock().goes_on_parking() {
@@ -332,7 +331,7 @@ impl Mux {
     }
 
     /// Writes what callers could not.
-    async fn write(&self) -> Infallible {
+    async fn write(&self) -> ! {
         loop {
             self.writable.notified().await;
             if std::future::poll_fn(|context| self.outbox.lock().drain(context)).await.is_err() {

@@ -218,7 +218,7 @@ impl Replay {
         let mut retried = BTreeSet::new();
         self.unstored().iter().rev().filter_map(move |event| match event {
             Event::Delivered(delivery) if delivery.end != CallEnd::Outcome => {
-                Some(delivery).filter(|_| !retried.contains(&delivery.name))
+                (!retried.contains(&delivery.name)).then_some(delivery)
             }
             Event::Retried(name) => {
                 retried.insert(name);
