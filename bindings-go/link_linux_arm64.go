@@ -2,7 +2,10 @@
 
 package ponos
 
-// #cgo LDFLAGS: -L${SRCDIR}/lib/linux_arm64 -L${SRCDIR}/lib/absent -lponos -static-libgcc -lm -ldl -lpthread
+// #cgo LDFLAGS: -L${SRCDIR}/lib/linux_arm64 -lponos -static-libgcc -lm -ldl -lpthread
+// #if !__has_include("lib/linux_arm64/libponos.a")
+// #include "no_library.h"
+// #endif
 import "C"
 
 import _ "github.com/ponos-dev/ponos-go/lib/linux_arm64"

@@ -203,6 +203,20 @@ test("writes say what they did, and conditions what they refuse", async () => {
   );
 });
 
+test("json reads the deepest value that it writes, and counts no brackets in strings", async () => {
+  const map = await client.map("deep", { codec: json() });
+  let deep = { "[\\": '"[{'.repeat(20_000) };
+  for (let level = 1; level < 10_000; level++) deep = [deep];
+  await map.set("k", deep);
+  let read = map.get("k");
+  while (Array.isArray(read)) [read] = read;
+  assert.ok(Object.isFrozen(read));
+  await assert.rejects(map.set("k", ["\\", deep]), {
+    code: "PONOS_INVALID",
+    message: /more than 10000 levels/,
+  });
+});
+
 test("misspelt options and wrong types are refused by name", async () => {
   const map = await client.map("options", { codec: json() });
   const wrong = [

@@ -70,6 +70,7 @@ const JSON_CODEC: TextCodec<unknown> = {
     // A number that JSON does not have becomes null there; so only a text with a null has to be looked at
     // again.
     if (text.includes("null")) JSON.stringify(value, refuse);
+    checkDepth(text);
     return text;
   },
   decode: (text) => freeze(JSON.parse(text)),
@@ -134,11 +135,38 @@ export function refuse(key: string, value: unknown): unknown {
 
 /** Freezes a value with all that is in it. */
 export function freeze<V>(value: V): V {
-  if (typeof value === "object" && value !== null) {
-    for (const each of Object.values(value)) freeze(each);
-    Object.freeze(value);
+  if (typeof value !== "object" || value === null) return value;
+  // Without recursion, because the stack has no room for all the levels that can be written.
+  const open: object[] = [value];
+  for (let next = open.pop(); next !== undefined; next = open.pop()) {
+    for (const part of Object.values(next)) if (typeof part === "object" && part !== null) open.push(part);
+    Object.freeze(next);
   }
   return value;
+}
+
+/** `JSON.stringify` writes any number of levels, but the readers of other languages have limits. This is that of Go. */
+const MAX_DEPTH = 10_000;
+
+function checkDepth(text: string): void {
+  if (text.length <= 2 * MAX_DEPTH) return;
+  let depth = 0;
+  for (let at = 0; at < text.length; at++) {
+    const character = text[at];
+    if (character === '"') at = endOfString(text, at);
+    else if (character === "]" || character === "}") depth--;
+    else if ((character === "[" || character === "{") && ++depth > MAX_DEPTH)
+      throw new RangeError(`it has more than ${MAX_DEPTH} levels of arrays and objects`);
+  }
+}
+
+/** The place of the quote that ends the string which begins at `start`. */
+function endOfString(text: string, start: number): number {
+  for (let end = text.indexOf('"', start + 1); ; end = text.indexOf('"', end + 1)) {
+    let backslashes = 0;
+    while (text[end - 1 - backslashes] === "\\") backslashes++;
+    if (backslashes % 2 === 0) return end;
+  }
 }
 
 // `ignoreBOM` keeps the mark: it is part of the text.

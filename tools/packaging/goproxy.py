@@ -88,7 +88,7 @@ def write_zip(target: Path, root: Path, platform: str, prefix: str, added: list[
         for path in files(root):
             if path.name == "README.md":
                 add(path, with_absolute_links(path.read_bytes()))
-            elif path.suffix != ".a" or path.parent.name == "absent":
+            elif path.suffix != ".a":
                 add(path, path.read_bytes())
             elif path.parent.name == platform:
                 add(path, path.read_bytes())

@@ -53,7 +53,7 @@ libraries() (
     fi
     # Cargo does not notice the wrapper, and would keep a library that plain `cargo build` has linked for this system only.
     local library
-    for library in "$built"/deps/lib{_ponos,ponos_node,ponos_uniffi}."$suffix"; do
+    for library in "$built"/build/ponos-*/*/out/lib{_ponos,ponos_node,ponos_uniffi}."$suffix"; do
         if [ "$library" -nt "$built/last-packaged" ]; then rm "$library"; fi
     done
     cargo build --target-dir "$builds" --profile "$profile" --lib "${crates[@]}"
@@ -131,12 +131,26 @@ package_cli() {
 }
 
 # The static library goes into the module's tree (ignored by git), then the tree into a proxy of files.
+# condense FROM TO: makes a static library of only the code that Go can reach. Unoptimised, the whole one is more than a module may have.
+condense() {
+    local roots
+    mapfile -t roots < <(grep -oE '\bponos_[a-z_]+\(' bindings-go/ponos.h | sed 's/^/--undefined=/; s/($//')
+    ld --relocatable --gc-sections --strip-debug --script tools/packaging/sections.ld "${roots[@]}" "$1" -o "$stage/ponos.o"
+    ar rcsD "$2" "$stage/ponos.o"
+    rm "$stage/ponos.o"
+}
+
 package_go() {
+    local library=$built/libponos_go.a
     rm -rf "$packages/goproxy"
+    if [[ $profile == dev && $platform == linux-* && -z $cross ]]; then
+        condense "$library" "$stage/libponos.a"
+        library=$stage/libponos.a
+    fi
     # A static library hides no names, and a program may link a SQLite of its own.
-    LC_ALL=C tr '\0' '\n' <"$built/libponos_go.a" | LC_ALL=C grep -axE '_?sqlite3_[a-z0-9_]+' | sort -u |
+    LC_ALL=C tr '\0' '\n' <"$library" | LC_ALL=C grep -axE '_?sqlite3_[a-z0-9_]+' | sort -u |
         sed -E 's/^(_?)(.*)/& \1ponos_\2/' >"$stage/renamed"
-    stripped debug "$built/libponos_go.a" "bindings-go/lib/$go_platform/libponos.a" --redefine-syms "$stage/renamed"
+    stripped debug "$library" "bindings-go/lib/$go_platform/libponos.a" --redefine-syms "$stage/renamed"
     python3 tools/packaging/notices.py ponos-go "$triple" "$stage/$notices"
     python3 -B tools/packaging/goproxy.py "$go_platform" bindings-go "$packages/goproxy" "$stage/$notices"
 }

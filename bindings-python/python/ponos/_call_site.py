@@ -12,7 +12,9 @@ from types import CodeType, FrameType
 from typing import Literal
 
 #: The beginnings of the names of instructions that test a value, or copy it for `:=` or `match`.
-TESTS = ("POP_JUMP", "JUMP_IF", "TO_BOOL", "UNARY_NOT", "COPY", "DUP_TOP")
+TESTS = ("POP_JUMP", "JUMP_IF", "TO_BOOL", "UNARY_NOT", "COPY")
+#: The instructions of `is True`. Python has two ways to load a constant.
+COMPARISONS = (["LOAD_COMMON_CONSTANT", "IS_OP"], ["LOAD_CONST", "IS_OP"])
 #: A function that uses one of these names may give a variable to an event loop.
 LOOP_NAMES = frozenset({"asyncio", "run_coroutine_threadsafe", "run_until_complete"})
 
@@ -35,7 +37,7 @@ def _use(code: CodeType, call_offset: int) -> Literal["read", "passed on", "retu
     ]
     if following[0] == "RETURN_VALUE":
         return "returned"
-    if following[0].startswith(TESTS) or following[:2] == ["LOAD_CONST", "IS_OP"]:
+    if following[0].startswith(TESTS) or following[:2] in COMPARISONS:
         return "read"
     if following[0].startswith(("STORE_", "BUILD_")) and LOOP_NAMES.isdisjoint(code.co_names):
         return "read"

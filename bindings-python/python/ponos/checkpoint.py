@@ -5,7 +5,7 @@ The codec of the pool writes what it can, as in 0.2.0. With the codecs of this p
 
 from __future__ import annotations
 
-from types import NoneType
+from types import NoneType, UnionType
 from typing import Any, get_args
 
 from .codec import Checked, json, raw, text
@@ -13,7 +13,7 @@ from .errors import InvalidError
 from .failure import described
 from .values.changes import changes
 from .values.declared import Declared, warn_once
-from .values.hints import SCALARS, UNIONS, class_of, unwrapped
+from .values.hints import SCALARS, class_of, unwrapped
 from .values.marks import CHANGED
 from .values.plain import plain
 from .values.returned import returned
@@ -168,7 +168,7 @@ def _may_be(hint: Any, classes: tuple[type, ...]) -> bool:
     """Whether a value of this type may be of one of these classes."""
     hint = unwrapped(hint)
     kind = class_of(hint)
-    if kind in UNIONS:
+    if kind is UnionType:
         return any(_may_be(member, classes) for member in get_args(hint))
     if not isinstance(kind, type) or getattr(kind, "_is_protocol", False):
         return True

@@ -8,8 +8,8 @@ use std::io::Write;
 /// If plain `cargo test` runs the caller.
 pub(crate) fn require_marker(reason: &str) {
     let program = std::env::current_exe().expect("a test knows its program");
-    // The benchmarks and the scenarios use this crate too, and their programs lie one folder higher.
-    let is_test = program.parent().is_some_and(|folder| folder.ends_with("deps"));
+    // The benchmarks and the scenarios use this crate too, and cargo takes their programs out of the folder where it builds them.
+    let is_test = program.parent().is_some_and(|folder| folder.ends_with("out"));
     let runs_ignored = std::env::args().any(|word| word == "--ignored" || word == "--include-ignored");
     let is_plain_run = is_test && !runs_ignored && std::env::var_os("NEXTEST").is_none();
     assert!(!is_plain_run, "this test needs #[ignore = \"make ci-long: {reason}\"]");

@@ -258,13 +258,14 @@ async def test_a_replay_starts_the_loser_of_a_race_although_the_winner_is_there_
 @pytest.mark.tier("long")
 @in_shop
 async def test_a_replay_of_a_race_does_not_diverge_while_the_event_loop_is_blocked(shop, local_url):
-    runs = []
+    is_replay, replays = False, []
 
     async def order(job):
-        runs.append(job.id)
+        if is_replay:
+            replays.append(job.id)
         loser = asyncio.ensure_future(job.wait("never"))
         await job.sleep("pause", 0.05)
-        if len(runs) == 2:
+        if is_replay:
             time.sleep(5)  # noqa: ASYNC251 - longer than a replay waits for the cancel of a loser
         loser.cancel()
         await shop.step(job, "reserve")
@@ -275,7 +276,9 @@ async def test_a_replay_of_a_race_does_not_diverge_while_the_event_loop_is_block
     await until_async(shop.steps_done, "the step")
     await until_state(task, "waiting")
     await worker.close()
+    # On a slow machine, the first worker may have suspended the task during its sleep, and so have run it twice.
+    is_replay = True
     await task.signal("packed", True)
     await shop.pool.work({"order": order}, defaults={"order": {"workflow": True}})
     await task.result()
-    assert len(runs) == 2
+    assert len(replays) == 1

@@ -60,6 +60,11 @@ class Rust(Compiled):
     def libraries(self) -> dict[str, Path]:
         return {each["target"]["name"]: Path(each["filenames"][0]) for each in self.artifacts.values()}
 
+    @cached_property
+    def search_paths(self) -> list[str]:
+        """The flags with which the compiler finds the dependencies of dependencies. Each has a folder of its own."""
+        return [f"-Ldependency={library_of(each).parent}" for each in self.artifacts.values()]
+
     def compile(self, program: Path) -> subprocess.CompletedProcess[str]:
         flags = [
             "--edition=2024",
@@ -72,7 +77,7 @@ class Rust(Compiled):
         return run(
             "rustc",
             *flags,
-            f"-Ldependency={self.libraries['ponos'].parent}",
+            *self.search_paths,
             program.name,
             cwd=program.parent,
         )
@@ -100,7 +105,7 @@ class Rust(Compiled):
             f"--out-dir={self.scratch}",
         ]
         flags += [f'--cfg=feature="{name}"' for name in artifact["features"] if name not in TEST_FEATURES]
-        flags.append(f"-Ldependency={self.libraries['ponos'].parent}")
+        flags += self.search_paths
         for each in dependencies:
             is_normal = any(use["kind"] is None for use in each["dep_kinds"])
             if is_normal and each["pkg"] in self.artifacts:
@@ -111,10 +116,14 @@ class Rust(Compiled):
         return dict(json.loads((self.scratch / f"{target['name']}.json").read_text()))
 
 
+def library_of(artifact: Json) -> Path:
+    """A file of a compiled crate, in the folder where cargo has built it."""
+    return next(Path(file) for file in artifact["filenames"] if Path(file).parent.name == "out")
+
+
 def crate_of(artifact: Json) -> str:
     """The name of a compiled crate with its hash, such as `serde-0123456789abcdef`."""
-    library = next(Path(file) for file in artifact["filenames"] if Path(file).parent.name == "deps")
-    return library.stem.removeprefix("lib")
+    return library_of(artifact).stem.removeprefix("lib")
 
 
 def crates_in(artifact: Json) -> list[str]:

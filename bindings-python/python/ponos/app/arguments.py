@@ -140,10 +140,10 @@ class Arguments:
 
 def _one_result(hint: Any) -> Any:
     """The `R` of `list[R | Exception]`."""
-    if get_origin(hint) in (Union, UnionType):  # the function may also return `None`
+    if get_origin(hint) is UnionType:  # the function may also return `None`
         hint = next(filter(get_args, get_args(hint)), Any)
     item = next(iter(get_args(hint)), Any)
-    members = get_args(item) if get_origin(item) in (Union, UnionType) else (item,)
+    members = get_args(item) if get_origin(item) is UnionType else (item,)
     results = tuple(each for each in members if BaseException not in getattr(each, "__mro__", ()))
     return Union[results] if results else Any  # noqa: UP007 (their number is not known)
 
@@ -171,7 +171,7 @@ def _signature(function: Callable[..., object]) -> Signature:
 
 
 def _is_job(hint: Any) -> bool:
-    if get_origin(hint) in (Union, UnionType):
+    if get_origin(hint) is UnionType:
         return any(map(_is_job, get_args(hint)))
     kind = get_origin(hint) or hint
     return getattr(kind, "__name__", "") == "Job" and kind.__module__.startswith("ponos.")

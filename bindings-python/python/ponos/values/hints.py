@@ -9,8 +9,8 @@ from fractions import Fraction
 from functools import lru_cache
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
 from pathlib import PurePath
-from types import NoneType, UnionType
-from typing import Annotated, Any, Final, TypeVar, Union, cast, get_args, get_origin, get_type_hints
+from types import NoneType
+from typing import Annotated, Any, Final, TypeVar, cast, get_args, get_origin, get_type_hints
 from zoneinfo import ZoneInfo
 
 from .annotations import annotations_of
@@ -22,8 +22,6 @@ SCALARS = frozenset({str, int, float, bool, NoneType})
 TEXT_TYPES = (PurePath, IPv4Address, IPv6Address, IPv4Network, IPv6Network, ZoneInfo, Fraction)
 #: Such a value is an object with this key. Bare text has to arrive as text, whatever its annotation: released programs rely on that.
 TEXT_KEY = "$text"
-
-UNIONS = (Union, UnionType)
 
 #: What an annotation raises that only type checkers can evaluate.
 EVALUATION_ERRORS = (NameError, AttributeError, SyntaxError, TypeError)

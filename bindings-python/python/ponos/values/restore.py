@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Mapping, Set  # noqa: PYI025 (th
 from contextlib import suppress
 from dataclasses import fields, is_dataclass
 from enum import EnumMeta
-from types import NoneType
+from types import NoneType, UnionType
 from typing import Any, Literal, NamedTuple, get_args
 
 import msgspec
@@ -22,7 +22,6 @@ from .hints import (
     SCALARS,
     TEXT_KEY,
     TEXT_TYPES,
-    UNIONS,
     cached,
     class_of,
     classes_within,
@@ -89,7 +88,7 @@ def _from_text(kind: Callable[[str], object], text: str) -> object:
 def _by_parts(hint: Any, value: Any, tolerance: Tolerance) -> Any:
     """`NotImplemented` if the value does not have the shape of the hint."""
     kind = class_of(hint)
-    if kind in UNIONS:
+    if kind is UnionType:
         return _member(get_args(hint), value, tolerance)
     if kind is Literal or isinstance(kind, EnumMeta):
         choices: Iterable[Any] = get_args(hint) or hint

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import is_dataclass
 from enum import EnumMeta
-from types import NoneType
+from types import NoneType, UnionType
 from typing import Any, get_args, get_origin
 
-from .hints import SCALARS, UNIONS, class_of, is_record
+from .hints import SCALARS, class_of, is_record
 
 #: Says whether a value passes in place of a hint that it does not fit.
 Rule = Callable[[Any, Any], bool]
@@ -33,7 +33,7 @@ def loose(hint: Any, value: Any) -> bool:
     """All passes, except in place of a dataclass, model or struct. Programs of 0.2.0 rely on that."""
     if value is None:
         return True
-    if class_of(hint) in UNIONS:
+    if class_of(hint) is UnionType:
         # For `X | None`, the refusal of `X` stands.
         return len(set(get_args(hint)) - {NoneType}) > 1
     return get_origin(hint) is not None or not is_record(hint)
