@@ -62,7 +62,7 @@ func (c jsonCodec[T]) Encode(value T) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if hasReplacedBytes(text) {
+	if hasReplacedBytes(value, text) {
 		if c.exact {
 			return nil, errors.New("a string is not UTF-8")
 		}

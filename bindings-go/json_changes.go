@@ -5,6 +5,8 @@ package ponos
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"io"
 	"log/slog"
@@ -33,10 +35,10 @@ var (
 	roundedNumber = warning{text: "ponos: a whole number beyond 2^53 is rounded in an any: declare its type, or use ExactJSON"}
 )
 
-// hasReplacedBytes relies on the encoder, which escapes U+FFFD only where that stands for an invalid byte.
-func hasReplacedBytes(text []byte) bool {
-	escape := []byte(`\ufffd`)
-	return bytes.Contains(text, escape) && bytes.Contains(bytes.ReplaceAll(text, []byte(`\\`), nil), escape)
+// hasReplacedBytes reports whether a U+FFFD in the JSON text of a value stands for an invalid byte. A string may also have that character itself.
+func hasReplacedBytes(value any, text []byte) bool {
+	return bytes.Contains(text, []byte("\ufffd")) &&
+		jsonv2.MarshalWrite(io.Discard, value, json.DefaultOptionsV1(), jsontext.AllowInvalidUTF8(false)) != nil
 }
 
 func unmarshalExact(data []byte, into any, refusesUnknown bool) error {

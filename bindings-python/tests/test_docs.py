@@ -53,7 +53,7 @@ def test_an_example_runs(program):
 @pytest.mark.tier("ci")
 @pytest.mark.usefixtures("wheel")
 def test_the_readme_runs(python):
-    readme = metadata("ponos").get_payload()
+    readme = metadata("ponos")["Description"]
     program = re.search(r"```python\n(.*?)```", str(readme), re.DOTALL)
     assert program is not None
     done = python(program[1])

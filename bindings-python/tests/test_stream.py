@@ -415,7 +415,10 @@ def test_many_tasks_share_a_sink(run, url):
 @pytest.mark.tier("ci")
 def test_a_forked_child_has_no_events_of_its_parent(python):
     program = """
-import asyncio, os, ponos
+import asyncio, os, warnings, ponos
+
+# Python gives this warning in each process that has threads.
+warnings.filterwarnings("ignore", ".* use of fork")
 
 async def main():
     async with ponos.open("memory://") as client:

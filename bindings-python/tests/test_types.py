@@ -178,11 +178,13 @@ app = ponos.App("memory://", "p", keep_done=10)
 @app.task
 def add(x: int, y: int) -> int: return x + y
 @app.task("mails.send", retries=3)
-async def send(to: str, more: dict[str, Any] | None = None) -> list[str]: return [to]
+async def send(to: str, more: dict[str, object] | None = None) -> list[str]: return [to]
 @app.task(priority=1)
 def resize(job: ponos.sync.Job[Any], width: int) -> float: return width
 @app.task
-async def crop(job: ponos.Job[Any], width: int) -> bytes: return b""
+async def crop(job: ponos.Job[object], width: int) -> bytes: return b""
+@app.task  # mypy gives Any for its result, because it has Any among its parameters
+async def blur(job: ponos.Job[Any], width: int) -> bytes: return b""
 @app.task
 def plain(job: ponos.sync.Job[int]) -> int: return job.payload
 
@@ -190,7 +192,8 @@ async def main(pool: ponos.Pool[int]) -> None:
     a: int = add.enqueue(4, 4).result() + add(1, 2)
     b: list[str] = await (await send.options(delay=1).enqueue("ann")).result() + await send("ann")
     c: float = resize.enqueue(width=1).result()
-    d: bytes = crop.enqueue(1).result()
+    d: bytes = crop.enqueue(1).result() + blur.enqueue(1).result()
+    blur.enqueue("1")  # wrong
     app.schedule("s", crop.kind, crop.payload(1), every=1)
     pool.work({"plain": plain, "echo": lambda job: job.payload}).close()
     in_sync: int = add.enqueue_in(object(), 4, 4).result()
