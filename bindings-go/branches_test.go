@@ -132,12 +132,10 @@ func waitAfterPause(ctx context.Context, job *ponos.Job[bool]) (bool, error) {
 func fanOutWithWaitGroup(ctx context.Context, job *ponos.Job[bool]) (bool, error) {
 	var group sync.WaitGroup
 	for _, name := range []string{"a", "b"} {
-		group.Add(1)
-		go func() {
-			defer group.Done()
+		group.Go(func() {
 			<-time.After(time.Millisecond)
 			awaitSignal(ctx, job, name)
-		}()
+		})
 	}
 	group.Wait()
 	return false, ctx.Err()

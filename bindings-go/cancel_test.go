@@ -78,13 +78,11 @@ func TestManyCallsInFlightEndTogether(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var group sync.WaitGroup
 	for range scaled(20_000) {
-		group.Add(1)
-		go func() {
-			defer group.Done()
+		group.Go(func() {
 			if _, err := m.WaitFor(ctx, 5); !errors.Is(err, context.Canceled) {
 				t.Error(err)
 			}
-		}()
+		})
 	}
 	becomes(t, "all wait", func() bool { return inFlight() == scaled(20_000) })
 	cancel()
@@ -106,9 +104,7 @@ func TestCanceledCallsLeaveNothing(t *testing.T) {
 	base, goroutines := live(), runtime.NumGoroutine()
 	var group sync.WaitGroup
 	for range scaled(100) {
-		group.Add(1)
-		go func() {
-			defer group.Done()
+		group.Go(func() {
 			for i := range 1_000 {
 				ctx, cancel := context.WithCancel(t.Context())
 				if i%2 == 0 {
@@ -121,7 +117,7 @@ func TestCanceledCallsLeaveNothing(t *testing.T) {
 					t.Error(err)
 				}
 			}
-		}()
+		})
 	}
 	group.Wait()
 	becomes(t, "every call is given back", func() bool { return live() <= base })

@@ -43,16 +43,14 @@ func TestClosingWhileOthersWork(t *testing.T) {
 		m := ok(client.Map(t.Context(), "m"))
 		var group sync.WaitGroup
 		worker := func(work func() error) {
-			group.Add(1)
-			go func() {
-				defer group.Done()
+			group.Go(func() {
 				for {
 					if err := work(); err != nil {
 						fails(t, err, ErrClosed, false)
 						return
 					}
 				}
-			}()
+			})
 		}
 		for i := range 4 {
 			key := fmt.Sprint(i)
@@ -76,12 +74,10 @@ func TestClosingWhileOthersWork(t *testing.T) {
 		})
 		ok(m.WaitFor(t.Context(), 10))
 		for range 3 {
-			group.Add(1)
-			go func() {
-				defer group.Done()
+			group.Go(func() {
 				client.Close()
 				m.Close()
-			}()
+			})
 		}
 		group.Wait()
 	}

@@ -216,8 +216,8 @@ func hasOnlyScalars(of reflect.Type) bool {
 	if of.Kind() == reflect.Pointer {
 		of = of.Elem()
 	}
-	for at := range of.NumField() {
-		if !isScalar(of.Field(at).Type) {
+	for field := range of.Fields() {
+		if !isScalar(field.Type) {
 			return false
 		}
 	}

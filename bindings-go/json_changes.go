@@ -130,8 +130,8 @@ func reachesAny(of reflect.Type, seen map[reflect.Type]bool) bool {
 	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
 		return reachesAny(of.Elem(), seen)
 	case reflect.Struct:
-		for at := range of.NumField() {
-			if reachesAny(of.Field(at).Type, seen) {
+		for field := range of.Fields() {
+			if reachesAny(field.Type, seen) {
 				return true
 			}
 		}

@@ -78,13 +78,11 @@ func TestAHundredThousandCanceledCallsLeaveNoMemory(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var group sync.WaitGroup
 		for range 1_000 {
-			group.Add(1)
-			go func() {
-				defer group.Done()
+			group.Go(func() {
 				if _, err := m.WaitFor(ctx, 5); !errors.Is(err, context.Canceled) {
 					t.Error(err)
 				}
-			}()
+			})
 		}
 		runtime.Gosched()
 		cancel()

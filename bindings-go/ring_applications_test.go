@@ -31,11 +31,9 @@ func TestCommandsOfAKeyRunOneAtATime(t *testing.T) {
 	ok(store.Define(ctx, map[string]CommandHandler[int]{"add": add}, DefineOptions{Mode: ModeExact}))
 	var callers sync.WaitGroup
 	for range 40 {
-		callers.Add(1)
-		go func() {
-			defer callers.Done()
+		callers.Go(func() {
 			ok(store.Apply(ctx, "add", "k", 1, ApplyOptions{}))
-		}()
+		})
 	}
 	callers.Wait()
 	equal(t, ok(store.Apply(ctx, "add", "k", 0, ApplyOptions{})), 40)

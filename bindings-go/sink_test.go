@@ -130,9 +130,7 @@ func shareASink(t *testing.T, client *Client) {
 	var all atomic.Int32
 	var group sync.WaitGroup
 	for worker := range 4 {
-		group.Add(1)
-		go func() {
-			defer group.Done()
+		group.Go(func() {
 			for i := worker; int(all.Load()) < count && ctx.Err() == nil; i++ {
 				some, cancel := context.WithTimeout(ctx, time.Duration(i%100)*time.Microsecond)
 				for events, err := range k.Batches(some, 1+i%9) {
@@ -151,7 +149,7 @@ func shareASink(t *testing.T, client *Client) {
 				}
 				cancel()
 			}
-		}()
+		})
 	}
 	publish(t, s, 1, count)
 	group.Wait()

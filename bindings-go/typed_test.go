@@ -181,9 +181,7 @@ func TestReadersNeverSeeAnOlderValueAfterAWrite(t *testing.T) {
 	var group sync.WaitGroup
 	end := make(chan struct{})
 	for range 3 {
-		group.Add(1)
-		go func() {
-			defer group.Done()
+		group.Go(func() {
 			for last := 0; ; {
 				select {
 				case <-end:
@@ -198,7 +196,7 @@ func TestReadersNeverSeeAnOlderValueAfterAWrite(t *testing.T) {
 				}
 				last = value
 			}
-		}()
+		})
 	}
 	for i := range scaled(50_000) {
 		ok(m.Set(t.Context(), "k", i))

@@ -95,8 +95,7 @@ func fail(span trace.Span, errorType, message string) {
 }
 
 func errorType(err error) string {
-	var own *ponos.Error
-	if errors.As(err, &own) {
+	if own, ok := errors.AsType[*ponos.Error](err); ok {
 		return string(own.Kind)
 	}
 	// The wrapper of fmt.Errorf says nothing about the failure.

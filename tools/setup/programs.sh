@@ -62,8 +62,8 @@ setup_wine() { system_package wine wine; }
 setup_openssl() { system_package openssl openssl; }
 
 setup_jdk() {
-    system_package javac default-jdk-headless
-    system_package mvn maven
+    require_version Java 25 "$(javac --version 2>/dev/null | cut -d ' ' -f 2)" "Install a JDK"
+    require_version Maven 3.10 "$(mvn --version 2>/dev/null | sed -n 's/^Apache Maven \([0-9.]*\).*/\1/p')"
 }
 
 setup_micromamba() { has micromamba || fail "micromamba is needed, for servers from conda-forge: install it"; }

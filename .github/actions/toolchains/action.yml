@@ -21,3 +21,8 @@ runs:
       run: |
         rustup toolchain install 1.100 --profile minimal --component clippy,rustfmt
         rustup default 1.100
+    - shell: bash
+      working-directory: ${{ runner.temp }}
+      run: |
+        mvn --batch-mode --quiet dependency:unpack -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin -DoutputDirectory=.
+        echo "$PWD/apache-maven-3.10.3/bin" >>"$GITHUB_PATH"
