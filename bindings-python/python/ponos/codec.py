@@ -230,7 +230,7 @@ def _write_for_task(value: Any) -> bytes:
 
 
 def _has_other_keys(value: object) -> bool:
-    if isinstance(value, dict):
+    if isinstance(value, (dict, frozendict)):
         return any(not isinstance(key, str) or _has_other_keys(each) for key, each in value.items())
     return isinstance(value, (list, tuple)) and any(map(_has_other_keys, value))
 

@@ -40,7 +40,7 @@ from .thread_job import adopter
 from .together import handler_with
 from .values.annotations import signature_of
 from .values.declared import Declared
-from .values.hints import usable_hint
+from .values.hints import unwrapped, usable_hint
 from .values.marks import restoring
 
 __all__ = [
@@ -92,6 +92,7 @@ __all__ = [
     "stand_in",
     "task_codec",
     "unwind",
+    "unwrapped",
     "usable_hint",
     "wait_for_enqueues",
     "watch_exit_code",

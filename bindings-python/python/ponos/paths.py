@@ -7,6 +7,7 @@ The classes are one module, `calls`, because their types refer to each other. Ea
 from __future__ import annotations
 
 import sys
+from importlib import import_module
 from types import FunctionType, ModuleType
 from typing import Any
 
@@ -30,7 +31,7 @@ def alias(path: str, module: ModuleType) -> None:
 
 def publish(package: str) -> None:
     """Gives the classes of a package's module `calls`, and their methods, their public names."""
-    calls = sys.modules[f"{package}.calls"]
+    calls = import_module(f"{package}.calls")  # with `-X lazy_imports=all`, nothing has loaded it yet
     for name, classes in CLASSES.items():
         alias(f"{package}.{name}", calls)
         for each in classes:

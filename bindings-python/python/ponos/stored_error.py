@@ -1,6 +1,6 @@
 """The error of a function of `once` as JSON, and its copy in a later run. `error_detail` of bindings-core prunes that JSON.
 
-A stored name imports nothing and calls no `__init__`: it only selects among the loaded exceptions and enums.
+A stored name calls no `__init__`: it only selects among the exceptions and enums that the program has imported, lazily or not.
 """
 
 from __future__ import annotations
@@ -11,16 +11,18 @@ import sys
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import date, datetime, time
 from decimal import Decimal
 from enum import Enum
 from importlib.util import find_spec
 from inspect import isdatadescriptor
 from itertools import islice
+from pathlib import Path
 from types import BuiltinFunctionType, MemberDescriptorType, SimpleNamespace
 from typing import Any
 from uuid import UUID
 
+from . import lazy_imports
 from .stand_ins import Headers, Record, Response
 from .unreadable import warn_of_copy
 
@@ -62,6 +64,8 @@ _PARSERS: dict[type, Callable[[str], object]] = {
     UUID: UUID,
     date: date.fromisoformat,
     datetime: datetime.fromisoformat,
+    time: time.fromisoformat,
+    type(Path()): Path,
 }
 _PARSERS_BY_NAME = {kind.__name__: parse for kind, parse in _PARSERS.items()} | {"bytes": bytes.fromhex}
 _COLLECTIONS: dict[str, Any] = {"list": list, "tuple": tuple, "set": set, "frozenset": frozenset}
@@ -153,6 +157,8 @@ class _Snapshot:
         fields = self._attributes(error, [*names, *vars(error)], depth)
         if error.__cause__ is not None:
             fields["__cause__"] = self.value(error.__cause__, depth - 1)
+        if notes := getattr(error, "__notes__", None):
+            fields["__notes__"] = self.value(notes, 1)
         for name in RPC_METHODS if "grpc:RpcError" in classes else ():
             with suppress(Exception):  # only the error of a call has them
                 fields[name] = {"kind": "method", "value": self.value(getattr(error, name)(), 1)}
@@ -212,6 +218,8 @@ class _Snapshot:
             return {"kind": "enum", "class": _name_of(kind), "value": self.value(value.value, 1)}
         if isinstance(value, str):
             return _stored_json(value) or value[:MAX_TEXT_LENGTH]
+        if kind is sentinel:
+            return {"kind": "sentinel", "name": f"{value.__module__}:{value.__name__}"}
         if kind is bytes:
             return _stored_bytes(value)
         if kind in _PARSERS:
@@ -235,6 +243,8 @@ class _Snapshot:
             return self._dictionary(items, depth) | {"has_attributes": True}
         if isinstance(value, dict):
             return self._dictionary(value, depth)
+        if isinstance(value, frozendict):
+            return self._dictionary(value, depth) | {"is_frozen": True}
         if type(value) in _COLLECTIONS.values():
             values = [self.value(each, depth) for each in islice(value, MAX_ITEMS)]
             return {"kind": type(value).__name__, "value": values}
@@ -244,7 +254,7 @@ class _Snapshot:
         # Only its scalars: it may refer to a connection, and that to all settings of the client.
         return {"kind": "object", "fields": self._attributes(value, [*STATUS, *names], 1)}
 
-    def _dictionary(self, value: dict[Any, Any], depth: int) -> dict[str, Any]:
+    def _dictionary(self, value: Mapping[Any, Any], depth: int) -> dict[str, Any]:
         items = list(islice(value.items(), MAX_ITEMS))
         fields = {key: self.value(each, depth) for key, each in items if isinstance(key, str)}
         others = [item for item in items if not isinstance(item[0], str)]
@@ -360,6 +370,8 @@ class _Copier:
                     items = {key: items[key] for _, key in sorted(zip(order, sorted(items), strict=True))}
                 if stored.get("ignores_case"):
                     return Headers(items)
+                if stored.get("is_frozen"):
+                    return frozendict(items)
                 return Record(items) if stored.get("has_attributes") else items
             case "object":
                 fields = self._fields(stored)
@@ -369,6 +381,9 @@ class _Copier:
                 return text.encode() if stored.get("is_bytes") else text
             case "attribute":
                 return _Attribute(stored["name"])
+            case "sentinel":
+                found = _listed(stored["name"])
+                return found if type(found) is sentinel else sentinel(stored["name"].partition(":")[2])
             case "method":
                 answer = self._value(stored["value"])
                 return lambda: answer
@@ -390,6 +405,8 @@ class _Copier:
         # A class that was renamed or moved may have left an alias.
         if not found and isinstance(alias := _listed(name), type) and issubclass(alias, roots):
             return alias
+        if not found and lazy_imports.resolve(name.partition(":")[0]):
+            return self._loaded(name, *roots)
         newest = list(found.values())[-1]
         if len(found) == 1:
             return newest

@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from functools import cached_property
 from inspect import Parameter, Signature
 from types import GenericAlias, SimpleNamespace, UnionType
-from typing import Any, TypeVar, Union, get_args, get_origin, get_type_hints
+from typing import Any, TypeVar, TypeVarTuple, Union, Unpack, get_args, get_origin, get_type_hints
 
 from .. import hosting
 from ..calls import Job
@@ -30,13 +30,12 @@ class Arguments:
         parameters = list(signature.parameters.values())
         first, others = next(iter(parameters), None), parameters[1:]
         is_first = first is not None and first.kind not in (Parameter.KEYWORD_ONLY, Parameter.VAR_KEYWORD)
-        hint = self._hint(first.annotation) if first else None
+        written = self._hint(first.annotation) if first else None
         if takes_many:  # the hint of one job counts
-            hint = next(iter(get_args(hint)), Any)
+            written = next(iter(get_args(written)), Any)
+        hint = hosting.unwrapped(written)
         is_job = is_first and (_is_job(hint) or (hint is None and getattr(first, "name", "") == "job"))
-        is_open = is_first and (
-            hint in (Any, object) or isinstance(hint, TypeVar) or getattr(hint, "_is_protocol", False)
-        )
+        is_open = is_first and _is_open(hint if isinstance(written, TypeVar) else written)
         needs_more = any(each.default is each.empty and each.kind not in STARRED for each in others)
         #: Whether it is a handler as `Pool.work` takes them, which gets only the job.
         self.is_handler = (is_job or is_open) and not needs_more
@@ -72,9 +71,9 @@ class Arguments:
         for name, each in self._signature.parameters.items():
             hint = hosting.usable_hint(self._hint(each.annotation) or Any)
             if each.kind is Parameter.VAR_POSITIONAL:
-                hint = GenericAlias(tuple, (hint, ...))
+                hint = _unpacked(hint) or GenericAlias(tuple, (hint, ...))
             elif each.kind is Parameter.VAR_KEYWORD:
-                hint = GenericAlias(dict, (str, hint))
+                hint = _unpacked(hint) or GenericAlias(dict, (str, hint))
             types[name] = self._declared(hint, f"the argument {name}")
         return types
 
@@ -170,8 +169,22 @@ def _signature(function: Callable[..., object]) -> Signature:
         function = function.__wrapped__
 
 
+def _unpacked(hint: Any) -> Any:
+    """The type of all starred arguments together, if the hint is one like `*tuple[int, str]` or `Unpack[Options]`."""
+    if getattr(hint, "__unpacked__", False):
+        return GenericAlias(tuple, get_args(hint))
+    if get_origin(hint) is Unpack and not isinstance(get_args(hint)[0], TypeVarTuple):
+        return get_args(hint)[0]
+    return None
+
+
+def _is_open(hint: Any) -> bool:
+    """Whether a job would fit it, as any other value."""
+    return hint in (Any, object) or getattr(hint, "_is_protocol", False)
+
+
 def _is_job(hint: Any) -> bool:
     if get_origin(hint) is UnionType:
-        return any(map(_is_job, get_args(hint)))
+        return any(_is_job(hosting.unwrapped(each)) for each in get_args(hint))
     kind = get_origin(hint) or hint
     return getattr(kind, "__name__", "") == "Job" and kind.__module__.startswith("ponos.")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, fields, is_dataclass, replace
 from datetime import datetime
 from decimal import Decimal
@@ -12,7 +12,8 @@ from typing import Any
 from .plain import plain, plain_key
 
 #: The types that the standard library writes as JSON.
-WRITABLE = (str, int, float, list, tuple, dict, type(None))
+WRITABLE = (str, int, float, list, tuple, dict, frozendict, type(None))
+DICTIONARIES = (dict, frozendict)
 
 
 @dataclass(frozen=True)
@@ -46,7 +47,7 @@ def changes(given: Any, arrived: Any, in_model: bool = False) -> Iterator[Change
             yield Change(type(given), type(arrived), True)
         for part, other in zip(given, arrived, strict=True):
             yield from changes(part, other, in_model)
-    elif isinstance(given, dict) and isinstance(arrived, dict) and len(given) == len(arrived):
+    elif isinstance(given, DICTIONARIES) and isinstance(arrived, DICTIONARIES) and len(given) == len(arrived):
         yield from _of_dictionary(given, arrived, in_model)
     elif _fields(given) is not None and isinstance(given, (type(arrived), _generic(arrived))):
         yield from _of_record(given, arrived, in_model or not is_dataclass(given))
@@ -76,7 +77,7 @@ def _is_other_form(given: Any, arrived: Any, in_model: bool) -> bool:
     return (in_model or _fields(given) is not None) and isinstance(arrived, WRITABLE)
 
 
-def _of_dictionary(given: dict[Any, Any], arrived: dict[Any, Any], in_model: bool) -> Iterator[Change]:
+def _of_dictionary(given: Mapping[Any, Any], arrived: Mapping[Any, Any], in_model: bool) -> Iterator[Change]:
     for (key, part), (other_key, other) in zip(given.items(), arrived.items(), strict=True):
         if key != other_key:
             was_written = in_model or isinstance(key, WRITABLE)

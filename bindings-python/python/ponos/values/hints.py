@@ -10,7 +10,7 @@ from functools import lru_cache
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
 from pathlib import PurePath
 from types import NoneType
-from typing import Annotated, Any, Final, TypeVar, cast, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, Final, NoExtraItems, TypeVar, cast, get_args, get_origin, get_type_hints
 from zoneinfo import ZoneInfo
 
 from .annotations import annotations_of
@@ -44,6 +44,11 @@ def is_typed_dict(hint: Any) -> bool:
     return hasattr(class_of(hint), "__required_keys__")
 
 
+def is_alias(hint: Any) -> bool:
+    """Whether a `type` statement has made it, or `typing_extensions`."""
+    return type(class_of(hint)).__name__ == "TypeAliasType"
+
+
 def is_record(kind: Any) -> bool:
     """Whether it is a dataclass, a pydantic model or a msgspec struct."""
     return is_dataclass(kind) or hasattr(kind, "model_validate_json") or hasattr(kind, "__struct_fields__")
@@ -66,18 +71,22 @@ def usable_hint(annotation: Any) -> Any:
 def unwrapped(hint: Any) -> Any:
     """The type behind aliases, `NewType`, `Annotated`, `Final` and type variables."""
     if isinstance(hint, TypeVar):
-        return unwrapped(hint.__bound__ or Any)
+        return unwrapped(_lazy_part(hint, "__bound__") or Any)
     if get_origin(hint) in (Annotated, Final):
         return unwrapped(get_args(hint)[0])
     if hasattr(hint, "__supertype__"):
         return unwrapped(hint.__supertype__)
-    if type(class_of(hint)).__name__ == "TypeAliasType":
-        try:
-            value = hint.__value__
-        except EVALUATION_ERRORS:
-            return Any
-        return unwrapped(_filled(value, _type_arguments(hint)))
+    if is_alias(hint):
+        return unwrapped(_filled(_lazy_part(hint, "__value__"), _type_arguments(hint)))
     return hint
+
+
+def _lazy_part(hint: Any, name: str) -> Any:
+    """An attribute that Python evaluates when it is first read. Of a name that only type checkers have, nothing is known."""
+    try:
+        return getattr(hint, name)
+    except EVALUATION_ERRORS:
+        return Any
 
 
 @cached
@@ -95,6 +104,12 @@ def field_hints(hint: Any) -> dict[str, Any]:
     return {name: _filled(usable_hint(hints[name]), arguments) for name in written}
 
 
+def extra_items(hint: Any) -> Any:
+    """The type of the items of a `TypedDict` beside its fields."""
+    extra = getattr(class_of(hint), "__extra_items__", NoExtraItems)
+    return Any if extra is NoExtraItems else _filled(usable_hint(extra), _type_arguments(hint))
+
+
 def _evaluated(annotation: object, kind: type) -> Any:
     """Of a name that only type checkers have, nothing is known."""
     names = getattr(sys.modules.get(kind.__module__), "__dict__", {})
@@ -107,7 +122,13 @@ def _evaluated(annotation: object, kind: type) -> Any:
 
 def _type_arguments(hint: Any) -> dict[Any, Any]:
     kind = class_of(hint)
-    own = dict(zip(getattr(kind, "__parameters__", ()), get_args(hint), strict=False))
+    parameters = getattr(kind, "__parameters__", ())
+    own = {
+        each: _lazy_part(each, "__default__")
+        for each in parameters
+        if isinstance(each, TypeVar) and each.has_default()
+    }
+    own |= zip(parameters, get_args(hint), strict=False)
     inherited: dict[Any, Any] = {}
     for base in getattr(kind, "__orig_bases__", ()):
         inherited |= {name: _filled(each, own) for name, each in _type_arguments(base).items()}
@@ -122,16 +143,28 @@ def _filled(hint: Any, arguments: Mapping[Any, Any]) -> Any:
 
 
 @cached
-def classes_within(hint: Any) -> frozenset[Any]:
-    """All classes that a hint names, also in the fields of its dataclasses."""
+def parts_of(hint: Any) -> tuple[Any, ...]:
+    """A hint and all hints within it, also behind aliases and in the fields of its dataclasses."""
     seen: list[Any] = []
     waiting = [hint]
     while waiting:
-        part = unwrapped(waiting.pop())
+        part = waiting.pop()
         if part in seen:
             continue
         seen.append(part)
+        if (inner := unwrapped(part)) is not part:
+            waiting.append(inner)
+            continue
         waiting += get_args(part)
         if is_dataclass(class_of(part)) or is_typed_dict(part):
             waiting += field_hints(part).values()
-    return frozenset(kind for kind in map(class_of, seen) if isinstance(kind, type))
+        if is_typed_dict(part) and (extra := extra_items(part)) is not Any:
+            waiting.append(extra)
+    return tuple(seen)
+
+
+@cached
+def classes_within(hint: Any) -> frozenset[Any]:
+    """All classes that a hint names, also in the fields of its dataclasses."""
+    kinds = (class_of(unwrapped(part)) for part in parts_of(hint))
+    return frozenset(kind for kind in kinds if isinstance(kind, type))

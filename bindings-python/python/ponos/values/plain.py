@@ -22,7 +22,7 @@ def plain(value: Any) -> Any:
         raise ValueError(f"JSON has no {value}")
     if kind in SCALARS:
         return value
-    if isinstance(value, dict):
+    if isinstance(value, (dict, frozendict)):
         return {plain_key(key): plain(each) for key, each in value.items()}
     if isinstance(value, (list, tuple, set, frozenset, deque)):
         return [plain(each) for each in value]

@@ -25,10 +25,13 @@ from .hints import (
     cached,
     class_of,
     classes_within,
+    extra_items,
     field_hints,
+    is_alias,
     is_hashable,
     is_record,
     is_typed_dict,
+    parts_of,
     unwrapped,
 )
 from .plain import plain
@@ -59,8 +62,22 @@ def restored(hint: Any, value: Any, tolerance: Tolerance) -> Any:
 
 @cached
 def _suits_msgspec(hint: Any) -> bool:
-    """It would drop the unknown keys of a `TypedDict`, and bypass the validators of pydantic's dataclasses."""
-    return not any(is_typed_dict(kind) or models.is_pydantic(kind) for kind in classes_within(hint))
+    """It would drop the unknown keys of a `TypedDict`, and bypass the validators of pydantic's dataclasses.
+
+    It also ignores the defaults of type parameters, and overflows the stack for an alias that refers to itself.
+    """
+    if any(is_typed_dict(kind) or models.is_pydantic(kind) for kind in classes_within(hint)):
+        return False
+    return not any(map(_misleads_msgspec, parts_of(hint)))
+
+
+def _misleads_msgspec(part: Any) -> bool:
+    kind = class_of(part)
+    if not is_alias(part) and not is_dataclass(kind):
+        return False
+    if any(each.has_default() for each in getattr(kind, "__parameters__", ())[len(get_args(part)) :]):
+        return True
+    return is_alias(part) and any(class_of(each) is kind for each in parts_of(unwrapped(part)))
 
 
 def _unknown(hint: Any, value: Any) -> Any:
@@ -104,7 +121,9 @@ def _by_parts(hint: Any, value: Any, tolerance: Tolerance) -> Any:
     if isinstance(value, dict) and issubclass(kind, Mapping):
         keys, items, *_ = (*get_args(hint), Any, Any)
         made = {_key(keys, key, tolerance): restored(items, each, tolerance) for key, each in value.items()}
-        return kind(made) if kind in (OrderedDict, Counter) else _in_place_of(kind, made, tolerance)
+        return (
+            kind(made) if kind in (OrderedDict, Counter, frozendict) else _in_place_of(kind, made, tolerance)
+        )
     if isinstance(value, list) and issubclass(kind, Iterable):
         return _collection(hint, value, tolerance)
     return value if isinstance(value, bool) and kind in (int, float) else NotImplemented
@@ -164,7 +183,11 @@ def _record(hint: Any, value: dict[str, Any], tolerance: Tolerance) -> Any:
     hints = field_hints(hint)
     known = {name: restored(hints[name], each, tolerance) for name, each in value.items() if name in hints}
     if is_typed_dict(kind):
-        return value | known
+        extra = extra_items(hint)
+        return {
+            name: known[name] if name in known else restored(extra, each, tolerance)
+            for name, each in value.items()
+        }
     later = {field.name for field in fields(kind) if not field.init}
     made = kind(**{name: each for name, each in known.items() if name not in later})
     for name in later & known.keys():
