@@ -4,8 +4,8 @@ import { describe, test } from "node:test";
 import { comparisons } from "./comparisons.mjs";
 import { PATIENCE_MS, run } from "./sides.mjs";
 
-// Some stories wait for half a minute, so all run side by side.
-describe("beside BullMQ", { concurrency: true }, () => {
+// Some stories wait for half a minute, so many run side by side. Starting all their servers at once could take longer than a lease.
+describe("beside BullMQ", { concurrency: 16 }, () => {
   for (const comparison of comparisons)
     test(comparison.name, { timeout: 2 * PATIENCE_MS }, (context) => run(comparison, context));
 });
