@@ -211,6 +211,8 @@ test("only the function whose error fails the handler runs again", LIMIT, async 
     (error) => error,
     (cause) => new Error("", { cause }),
     (error) => new AggregateError([error]),
+    (error) => new SuppressedError(new Error(), error),
+    (error) => new SuppressedError(error, new Error()),
   ]) {
     const calls = [];
     const { pool } = await working(context, json(), {

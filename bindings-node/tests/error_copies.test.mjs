@@ -125,3 +125,33 @@ test("a copy has the headers about limits on tokens, and no token", LIMIT, async
     assert.deepEqual(await (await started(context, order, true)).result(), limits);
   }
 });
+
+test("a copy has the values of Temporal, and sets and maps without their secrets", LIMIT, async (context) => {
+  const zoned = Temporal.ZonedDateTime.from("2030-01-01T00:00:00.123456789[Europe/Paris][u-ca=hebrew]");
+  const times = [zoned, zoned.toInstant(), zoned.toPlainDate(), zoned.toPlainTime()];
+  const pause = Temporal.Duration.from({ milliseconds: 1500 });
+  const ids = new Set([2n, "a"]);
+  const by = new Map().set("b", new Date(0)).set(null, ids).set(1, 2);
+  const error = Object.assign(new Error(), { times, pause, ids, by: new Map(by).set("password", "s") });
+  let copy;
+  async function order(job) {
+    copy = await caught(job, error, { retries: 0 });
+  }
+  await (await started(context, order, true)).result();
+  assert.ok(times.every((time, at) => copy.times[at].equals(time)));
+  assert.deepEqual([copy.pause.milliseconds, copy.pause.total("seconds")], [1500, 1.5]);
+  assert.deepEqual([copy.ids, [...copy.by]], [ids, [...by]]);
+});
+
+test("a value of Temporal is stored with the fields that 0.4.0 reads", () => {
+  const stored = storeError({ until: Temporal.Instant.fromEpochMilliseconds(7) });
+  const earlier = JSON.stringify(JSON.parse(stored), (key, part) => (key === "temporal" ? undefined : part));
+  assert.equal(restoreError(earlier, assert.fail).until.epochMilliseconds, 7);
+});
+
+test("a SuppressedError is built in, so no process has to search for its class", () => {
+  const stored = storeError(new SuppressedError(new RangeError(), new TypeError()));
+  const copy = restoreError(stored, assert.fail);
+  assert.ok(copy instanceof SuppressedError && copy.suppressed instanceof TypeError);
+  assert.equal(JSON.parse(stored).node.marks, undefined);
+});

@@ -205,7 +205,8 @@ test("writes say what they did, and conditions what they refuse", async () => {
 
 test("json reads the deepest value that it writes, and counts no brackets in strings", async () => {
   const map = await client.map("deep", { codec: json() });
-  let deep = { "[\\": '"[{'.repeat(20_000) };
+  // V8 writes without recursion only if all strings are flat, which that of `repeat` is not.
+  let deep = { "[\\": Buffer.alloc(60_000, '"[{').toString() };
   for (let level = 1; level < 10_000; level++) deep = [deep];
   await map.set("k", deep);
   let read = map.get("k");
@@ -213,7 +214,7 @@ test("json reads the deepest value that it writes, and counts no brackets in str
   assert.ok(Object.isFrozen(read));
   await assert.rejects(map.set("k", ["\\", deep]), {
     code: "PONOS_INVALID",
-    message: /more than 10000 levels/,
+    cause: new RangeError("it has more than 10000 levels of arrays and objects"),
   });
 });
 
@@ -230,6 +231,11 @@ test("misspelt options and wrong types are refused by name", async () => {
     [() => client.map("x", 5), /options must be an object/],
     [() => client.stream("x", "json"), /options must be an object/],
     [() => map.set("k", 1, { ttlMs: "5" }), /ttlMs must be a number, not "5"/],
+    [
+      () => map.set("k", 1, { ttlMs: Temporal.Duration.from("PT1S") }),
+      /not a Duration: take total\("milliseconds"\)/,
+    ],
+    [() => map.set("k", 1, { ttlMs: Temporal.Now.instant() }), /not an Instant: make a Date of it/],
     [() => map.set("k", 1, { ifRevision: 1.5 }), /ifRevision must be a whole number, not 1.5/],
     [() => map.delete("k", { ifAbsent: true }), /unknown option "ifAbsent"/],
     [() => map.incr("k", null), /by must be a whole number, not nothing/],

@@ -292,3 +292,44 @@ test("a resident moves to the worker that reads its message", LIMIT, async (cont
     assert.equal(await newer.ask(key, "text", 60_000), "text");
   }
 });
+
+test("typedJson compares what internal slots hold, or refuses it", () => {
+  const at = Temporal.Instant.from("2020-01-01T00:00:00.123456789Z");
+  const rounded = (text) => new Date(text).toTemporalInstant();
+  assert.equal(typedJson(Temporal.Instant.from).encode(at), `"${at}"`);
+  assert.throws(() => typedJson(rounded).encode(at), /would not arrive/);
+  assert.throws(
+    () => typedJson((all) => new Set(all.map(rounded))).encode(new Set([at])),
+    /would not arrive/,
+  );
+  assert.throws(() => typedJson(() => new Intl.Locale("fr")).encode(new Intl.Locale("de")), /of a Locale/);
+  assert.throws(() => typedJson(() => [].values()).encode([1].values()), /of an Iterator/);
+  class Tagged {
+    id = 1;
+  }
+  Object.defineProperty(Tagged.prototype, Symbol.toStringTag, { value: "Tagged" });
+  assert.equal(typedJson(() => new Tagged()).encode(new Tagged()), '{"id":1}');
+});
+
+test("maps and streams warn once of what json empties, and a warning names the class", LIMIT, async () => {
+  const warnings = [];
+  setLogger(({ target, message }) => target === "ponos" && warnings.push(message.split(":")[0]), "warn");
+  await using client = await open("memory://");
+  const map = await client.map("emptied", { codec: json() });
+  const stream = await client.stream("emptied", { codec: exactJson() });
+  const pool = await client.pool("emptied", { codec: json() });
+  await map.set("k", [{}, "{}", new Set(), new Date(0)]);
+  await map.set("k", { ids: new Set([1]) });
+  await map.set("k", { ids: new Set([2]) });
+  assert.deepEqual(map.get("k"), { ids: {} });
+  await stream.publish("t", [new Map([[1, 2]])]);
+  await stream.publish("t", [1].values());
+  await pool.enqueue("a", [Temporal.Now.instant(), (function* () {})()]);
+  assert.deepEqual(warnings, [
+    "a Set is stored as an empty object",
+    "a Map is stored as an empty object",
+    "an Iterator is stored as an empty object",
+    "an Instant arrives as plain JSON, without its class",
+    "a Generator arrives as plain JSON, without its class",
+  ]);
+});

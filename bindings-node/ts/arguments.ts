@@ -1,14 +1,22 @@
 // Encodes the arguments of a call. `packed` of bindings-core decodes them.
 
 import { isDate, isUint8Array } from "node:util/types";
-import { wellFormed } from "./checks.js";
+import { instanceName, wellFormed } from "./checks.js";
 import * as is from "./generated/format.js";
 import { Handle } from "./handle.js";
+import { temporalType } from "./temporal.js";
 
 /** Strings up to this length are written by a loop in JavaScript: for short ones, that is faster than `Buffer.write`. */
 const SHORT = 64;
 /** The size of the buffer at first, and the largest one that is kept after a call. */
 const [ROOM, MOST] = [1 << 16, 1 << 23];
+
+/** What to give for a value of Temporal. The core shows 40 characters of this and the class. */
+const CONVERSIONS: Record<string, string> = {
+  Duration: 'take total("milliseconds")',
+  Instant: "make a Date of it",
+  ZonedDateTime: "make a Date of it",
+};
 
 /** A buffer of encoded values, which grows as needed. */
 export class Arguments {
@@ -44,6 +52,8 @@ export class Arguments {
       this.#date(value.getTime());
     } else if (value instanceof URL) {
       this.add(value.href);
+    } else if (temporalType(value) !== undefined) {
+      this.#temporal(value);
     } else if (depth === is.DEEP) {
       this.#text(is.OTHER, "something that deep"); // an object that contains itself has no end
     } else {
@@ -55,6 +65,12 @@ export class Arguments {
   #date(sinceEpochMs: number): void {
     if (sinceEpochMs >= 0) this.#eight(is.TIME, BigInt(sinceEpochMs));
     else this.#text(is.OTHER, sinceEpochMs < 0 ? "a Date before 1970" : "an invalid Date");
+  }
+
+  /** No call takes one, so this is the text of the refusal. */
+  #temporal(value: object): void {
+    const conversion = CONVERSIONS[temporalType(value) ?? ""];
+    this.#text(is.OTHER, conversion ? `${instanceName(value)}: ${conversion}` : instanceName(value));
   }
 
   /** Appends the values of a list, or the names and values of an object. */

@@ -1,5 +1,6 @@
 // Finds the calls whose error a handler has failed with. The next attempt makes those anew, and gets other errors again.
 
+import { causesOf, membersOf } from "./causes.js";
 import { TaskCancelledError } from "./error.js";
 import type { Handle } from "./handle.js";
 import { read } from "./queue.js";
@@ -41,12 +42,5 @@ export function blame(job: Handle, failure: unknown): void {
 }
 
 function isOnlyCancel(error: unknown): boolean {
-  return error instanceof AggregateError
-    ? error.errors.every(isOnlyCancel)
-    : error instanceof TaskCancelledError;
-}
-
-function causesOf(error: unknown): unknown[] {
-  const { cause, errors } = Object(error);
-  return [cause, ...(Array.isArray(errors) ? errors : [])].filter((each) => each !== undefined);
+  return membersOf(error)?.every(isOnlyCancel) ?? error instanceof TaskCancelledError;
 }

@@ -5,6 +5,12 @@ import { inspect } from "node:util";
 /** A short form of a value, for error messages. */
 export const show = (value: unknown): string => inspect(value, { depth: -1, maxStringLength: 40 });
 
+/** An object in a message, such as "an Instant". The class of a generator has no name, but a tag. */
+export function instanceName(value: object): string {
+  const name = String(value.constructor?.name || Reflect.get(value, Symbol.toStringTag) || "object");
+  return `${/^[aeio]/i.test(name) ? "an" : "a"} ${name}`;
+}
+
 /** Checks that options are an object, and that their signal is an `AbortSignal`. */
 export function checked<O extends object>(options: O): O {
   if (typeof options !== "object" || options === null || Symbol.iterator in options)

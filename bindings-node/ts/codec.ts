@@ -1,7 +1,7 @@
 // Codecs: they translate between values of JavaScript and the bytes that all languages see.
 
 import { isUint8Array } from "node:util/types";
-import { checkNumbers, checkParts, reject } from "./changes.js";
+import { checkEmptied, checkNumbers, checkParts, reject } from "./changes.js";
 import { checked, show } from "./checks.js";
 import { PonosError } from "./error.js";
 import { warnOnce } from "./log.js";
@@ -56,7 +56,8 @@ function same<V>(value: V): V {
  * all readers share it: `structuredClone` gives a copy to change. Counters read as numbers, exact up to 2^53.
  *
  * `NaN` and the infinities, which JSON does not have, are refused with a `TypeError`. So is a `Map` or `Set` that is given
- * to a pool. A pool warns of what arrives in another form, such as a `Date`: `typedJson` restores that.
+ * to a pool; elsewhere it is stored as `{}`, with a warning. A pool warns of what arrives in another form, such as a `Date`:
+ * `typedJson` restores that.
  */
 // biome-ignore lint/suspicious/noExplicitAny: what a program reads from JSON is what it says that it is
 export const json: { (): TextCodec<any>; <T>(): TextCodec<T> } = () => JSON_CODEC as TextCodec<any>;
@@ -78,6 +79,8 @@ const JSON_CODEC: TextCodec<unknown> = {
 
 /** The forms of a codec of this package. */
 interface Forms {
+  /** For maps. */
+  readonly shared: Codec<unknown>;
   /** For all objects but maps. Only those share what they have read, so this one freezes nothing. */
   readonly unshared: Codec<unknown>;
   /** For what is given to a pool. */
@@ -106,7 +109,15 @@ export function untypedForms(
     },
     decode: decodeTask,
   });
-  return { unshared: { ...codec, decode }, tasks: checking(reject), results: checking(warnOnce) };
+  const shared: TextCodec<unknown> = {
+    ...codec,
+    encode(value) {
+      const text = codec.encode(value);
+      checkEmptied(value, text);
+      return text;
+    },
+  };
+  return { shared, unshared: { ...shared, decode }, tasks: checking(reject), results: checking(warnOnce) };
 }
 
 function parseTask(text: string): unknown {
@@ -120,7 +131,8 @@ forms.set(JSON_CODEC, untypedForms(JSON_CODEC, JSON.parse, parseTask));
 /** @internal The values of an object of this kind and name. */
 export function valuesOf(codec: Codec<unknown>, of: string, name: string): Values<unknown> {
   const known = forms.get(codec);
-  if (known === undefined || of === "map") return new Values(codec, of, name);
+  if (known === undefined) return new Values(codec, of, name);
+  if (of === "map") return new Values(known.shared, of, name);
   if (of !== "pool") return new Values(known.unshared, of, name);
   return new Values(known.tasks, of, name, new Values(known.results, of, name));
 }

@@ -14,6 +14,7 @@ const BUILT_IN = [
   EvalError,
   RangeError,
   ReferenceError,
+  SuppressedError,
   SyntaxError,
   TypeError,
   URIError,

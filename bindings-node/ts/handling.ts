@@ -3,6 +3,7 @@
 import { AsyncResource } from "node:async_hooks";
 import { setImmediate } from "node:timers";
 import { blame } from "./blame.js";
+import { causesOf } from "./causes.js";
 import { show } from "./checks.js";
 import type { Values } from "./codec.js";
 import { CONFIGURABLE, later } from "./data.js";
@@ -107,7 +108,7 @@ const isOfDecoding = (error: unknown): boolean => error instanceof PonosError &&
 /** Whether a handler has failed because the codec cannot read its payload or its message. */
 function cannotRead(job: Job<unknown>, failure: unknown): boolean {
   try {
-    if (!isOfDecoding(failure) && !isOfDecoding((failure as Error | undefined)?.cause)) return false;
+    if (![failure, ...causesOf(failure)].some(isOfDecoding)) return false;
     void job.payload;
     void job.message;
     return false;

@@ -1,8 +1,9 @@
 // What a function of `once` has thrown, as JSON, and its copy in a later run. `error_detail` of bindings-core prunes that JSON.
 
-import { isDate, isNativeError } from "node:util/types";
+import { isDate, isMap, isNativeError, isSet } from "node:util/types";
 import { isPlain } from "./changes.js";
 import { type Catcher, classOf, instanceOf, type StoredClass } from "./error_classes.js";
+import { restoreTemporal, type StoredTemporal, storeTemporal } from "./temporal.js";
 
 /** How many objects deep fields are kept, how many of one object or list, and how many objects below one field of the error. */
 const MAX_DEPTH = 16;
@@ -21,6 +22,13 @@ type Fields = Record<string, Stored>;
 /** Whose headers an object has: those of `fetch`, or of a library such as axios. */
 type Lookup = "fetch" | "library";
 
+/** An entry of a `Map`. Its value is the one field, named by the key if that is text, so that a secret is pruned by its name. */
+interface Entry {
+  key?: Stored;
+  fields: Fields;
+}
+
+/** Release 0.4.0 reads an unknown kind as `undefined`, and a value of Temporal as a plain object with its `fields`. */
 type Stored =
   | null
   | boolean
@@ -29,7 +37,9 @@ type Stored =
   | Stored[]
   | { kind: "undefined" }
   | { kind: "bigint" | "number" | "date"; digits: string }
-  | ({ kind: "object"; fields: Fields; lookup?: Lookup } & StoredClass)
+  | ({ kind: "object"; fields: Fields; lookup?: Lookup; temporal?: StoredTemporal | undefined } & StoredClass)
+  | { kind: "set"; items: Stored[] }
+  | { kind: "map"; entries: Entry[] }
   | StoredError;
 
 interface StoredError extends StoredClass {
@@ -94,11 +104,20 @@ class Snapshot {
   #object(value: object, maxDepth: number): Stored {
     if (Array.isArray(value)) return this.#list(value, maxDepth);
     if (isNativeError(value) || value instanceof Error) return this.#error(value, maxDepth);
+    if (isSet(value)) return { kind: "set", items: this.#list(firstItems(value), maxDepth) };
+    if (isMap(value))
+      return { kind: "map", entries: firstItems(value).map((each) => this.#entry(each, maxDepth)) };
     const isThrown = this.#path.size === 1;
     // A nested object gets no class: its methods would need what is left out.
     const classes = isThrown ? classOf(value, this.#run).classes : [];
     const within = isThrown || isPlain(value) ? maxDepth : MAX_INSTANCE_DEPTH;
-    return { kind: "object", classes, fields: this.#fields(value, namesOf(value), within) };
+    const fields = this.#fields(value, namesOf(value), within);
+    return { kind: "object", classes, fields, temporal: storeTemporal(value) };
+  }
+
+  #entry([key, value]: [unknown, unknown], maxDepth: number): Entry {
+    if (typeof key === "string") return { fields: { [cut(key)]: this.#field(key, value, maxDepth) } };
+    return { key: this.of(key, maxDepth), fields: { value: this.of(value, maxDepth) } };
   }
 
   #list(items: unknown[], maxDepth: number): Stored[] {
@@ -145,13 +164,16 @@ class Snapshot {
   }
 }
 
+const firstItems = <T>(all: Iterable<T>): T[] => Iterator.from(all).take(MAX_ITEMS).toArray();
+
 function isHeaders(value: unknown): value is Iterable<[string, unknown]> {
   return typeof value === "object" && value !== null && Symbol.iterator in value && "get" in value;
 }
 
-/** Buffers, maps and promises are more than their fields. */
+/** Buffers, iterators and promises are more than their fields. */
 function isData(value: object): boolean {
-  return Array.isArray(value) || value instanceof Error || !(Symbol.iterator in value || "then" in value);
+  if (Array.isArray(value) || isMap(value) || isSet(value) || value instanceof Error) return true;
+  return !(Symbol.iterator in value || "then" in value);
 }
 
 /** Its public properties, with the getters of its classes: a copy lacks the private fields that those read. */
@@ -176,12 +198,28 @@ function restore(stored: Stored, catcher?: Catcher): unknown {
       return Number(stored.digits);
     case "date":
       return new Date(Number(stored.digits));
-    case "object":
+    case "set":
+      return new Set(stored.items.map((each) => restore(each, catcher)));
+    case "map":
+      return mapOf(stored.entries, catcher);
+    case "object": {
       if (stored.lookup !== undefined) return headersOf(stored.fields, stored.lookup);
-      return fill(instanceOf(stored, {}, catcher), stored.fields, catcher);
+      const temporal = stored.temporal && restoreTemporal(stored.temporal);
+      return temporal ?? fill(instanceOf(stored, {}, catcher), stored.fields, catcher);
+    }
     case "error":
       return errorOf(stored, catcher);
   }
+}
+
+function mapOf(entries: Entry[], catcher?: Catcher): object {
+  const map = new Map<unknown, unknown>();
+  for (const { key, fields } of entries) {
+    // An entry that was pruned has no field.
+    for (const [name, value] of Object.entries(fields))
+      map.set(key === undefined ? name : restore(key, catcher), restore(value, catcher));
+  }
+  return map;
 }
 
 function headersOf(fields: Fields, lookup: Lookup): object {

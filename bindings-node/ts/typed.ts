@@ -3,18 +3,18 @@
 import { isDeepStrictEqual } from "node:util";
 import { isMap, isSet, isUint8Array } from "node:util/types";
 import { isPlain } from "./changes.js";
-import { show } from "./checks.js";
+import { instanceName, show } from "./checks.js";
 import { forms, refuse, type TextCodec } from "./codec.js";
 import { readExact, writeExact } from "./exact.js";
+import { hasHiddenState } from "./hidden_state.js";
 import { warnOnce } from "./log.js";
-import { hasPrivateFields } from "./private_fields.js";
 
 /**
  * JSON for values that arrive as they were given. `restore` makes a value of plain JSON, and throws if that does not fit;
  * the `parse` of a schema library will do. Each value is read back when it is written: one that differs is a `TypeError`.
  *
  * A `Date` is written as ISO text, a `bigint` as a number, a `Set` as an array, a `Map` as an object, and bytes as base64.
- * An object with `#private` fields needs a method `toJSON`.
+ * An object with `#private` fields or internal slots needs a method `toJSON`, as the values of `Temporal` have.
  * `restore` gets whole numbers beyond 2^53 as `bigint`. The name is `json`, so other languages read the same values.
  *
  * @example
@@ -37,7 +37,13 @@ export function typedJson<T>(restore: (plain: any) => T): TextCodec<T> {
     decode: (text) => restore(readExact(text)),
   };
   const results = forResults(codec, (text) => restoreIfItFits(codec, text));
-  forms.set(codec, { unshared: codec, tasks: codec, results, ofKind: forResults(codec, codec.decode) });
+  forms.set(codec, {
+    shared: codec,
+    unshared: codec,
+    tasks: codec,
+    results,
+    ofKind: forResults(codec, codec.decode),
+  });
   return codec;
 }
 
@@ -48,17 +54,20 @@ function write(value: unknown, decode: Decode): { text: string; change?: string 
   let hidden: object | undefined;
   let hasOwnForm = false;
   const text = writeExact(value, function (this: Record<string, unknown>, key, part) {
-    if (hasPrivateFields(part)) hidden ??= part;
-    else if (hasPrivateFields(this[key])) hasOwnForm = true;
+    if (hasHiddenState(part)) hidden ??= part;
+    else if (hasHiddenState(this[key])) hasOwnForm = true;
     return plainPart.call(this, key, part);
   });
   if (hidden !== undefined) {
-    const name = hidden.constructor.name;
-    return { text, change: `the private fields of a ${name} would be lost: give it a method toJSON` };
+    const name = instanceName(hidden);
+    return {
+      text,
+      change: `the private fields of ${name} would be lost: give it a method toJSON, or convert it`,
+    };
   }
   const arrived = decode(text);
   let place = difference(value, arrived);
-  // Objects compare as equal whatever their private fields are. What their `toJSON` says can be compared.
+  // Objects compare as equal whatever their hidden state is. What their `toJSON` says can be compared.
   if (hasOwnForm) place ??= difference(readExact(text), plainOf(arrived));
   return place === undefined ? { text } : { text, change: `value${place} would not arrive as it was given` };
 }
