@@ -24,6 +24,8 @@ follow_renames() { sed -i -f <(sed -n "s/^$language renames: //p" "$root/tests/r
 
 run_python() {
     touch "$released/pytest.ini" # Without one, pytest would take that of this tree.
+    # Since Python 3.12, any process with threads prints this warning. Some old tests expect an empty output.
+    export PYTHONWARNINGS='ignore:This process:DeprecationWarning'
     cd "$installed/python"
     bin/python -m pytest -p no:cacheprovider -ra --config-file "$released/pytest.ini" "$released/bindings-python/tests" \
         -m '' -k "${outdated:+not (${outdated//|/ or })}"
