@@ -154,6 +154,11 @@ async def long_stream(client: ponos.Client, events: int) -> ponos.Stream[bytes]:
 
 
 async def first_of_a_merge(client: ponos.Client) -> Awaitable[object]:
+    stream = await long_stream(client, EVENTS)
+    return anext(await ponos.merge([stream, stream], from_="first", max_wait=0))
+
+
+async def first_of_a_filtered_merge(client: ponos.Client) -> Awaitable[object]:
     stream = await long_stream(client, 10 * EVENTS)
     return anext(await ponos.merge([stream, stream], from_="first", topics=["last"], max_wait=0))
 
@@ -216,6 +221,7 @@ def test_a_lone_peer_counts_on_another_thread() -> None:
     "prepare",
     [
         first_of_a_merge,
+        first_of_a_filtered_merge,
         first_of_a_rare_topic,
         opening_of_a_map,
         search_of_a_map,
