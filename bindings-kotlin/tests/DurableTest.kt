@@ -24,12 +24,16 @@ import java.util.logging.Logger
 import kotlin.test.*
 import kotlin.time.Duration.Companion.hours
 import kotlin.time.Duration.Companion.milliseconds
+import kotlin.time.Instant
+import kotlin.uuid.Uuid
 
 @Serializable
 data class Squared(val number: Long)
 
 private class CardException(val code: Int, val state: TaskState, val apiKey: String?, cause: Throwable? = null) :
     IllegalStateException("declined: $code", cause)
+
+private class LockedException(val until: Instant, val by: Uuid) : Exception("locked")
 
 private val parent = TaskKind.json<Int, String>("parent")
 private val square = TaskKind.json<Int, Squared>("square")
@@ -68,6 +72,18 @@ class DurableTest {
         task.result()
         assertEquals(List(2) { listOf(Squared(1), null, "", 5, "root") }, seen.toList())
         assertEquals(1, calls.get())
+    }
+
+    @Test
+    fun `the copy of an error has the times and ids of Kotlin`() = story { client ->
+        val original = LockedException(Instant.fromEpochSeconds(7, 8), Uuid.fromLongs(1, 2))
+        val task = client.durably { job ->
+            val error = assertFailsWith<LockedException> { job.once<Unit>("lock") { throw original } }
+            job.once<Unit>("go on") {}
+            check(job.attempt > 1)
+            "${error === original} ${error.until} ${error.by}"
+        }
+        assertEquals("false ${original.until} ${original.by}", task.result())
     }
 
     @Test

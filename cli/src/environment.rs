@@ -18,7 +18,7 @@ pub(crate) fn forms(value: &str) -> Vec<&str> {
 }
 
 /// Reads an option that is a URL.
-pub(crate) fn url(value: &str) -> Result<String, !> {
+pub(crate) fn url(value: &str) -> Result<String, std::convert::Infallible> {
     Ok(cleaned(value).to_owned())
 }
 

@@ -1,5 +1,6 @@
 //! A small HTTP/1 server, for the dashboard, the metrics and the probes.
 
+use std::convert::Infallible;
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
@@ -130,7 +131,7 @@ async fn accept<F: Future<Output = Response> + Send + 'static>(
         let service = service_fn(move |mut request: Request| {
             request.extensions_mut().insert(peer.ip());
             let response = answer(request);
-            async { Ok::<_, !>(response.await) }
+            async { Ok::<_, Infallible>(response.await) }
         });
         connections.spawn(http.serve_connection(TokioIo::new(socket), service));
     }

@@ -6,6 +6,7 @@
 )]
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::convert::Infallible;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -70,7 +71,7 @@ async fn serve(stream: &Stream, arrivals: &Arc<Mutex<Arrivals>>) -> Serving {
         note(&mut arrivals.lock().unwrap(), &event);
         async {
             sleep(HANDLER_TIME).await;
-            Ok::<(), !>(())
+            Ok::<(), Infallible>(())
         }
     };
     let sink = SinkOptions::default().order(Order::ByKey(4));

@@ -1,12 +1,12 @@
 # shellcheck shell=bash
 # The toolchain for a platform other than this machine's. To be sourced, after platform_of.
 #
-#   cross_toolchain    fetches missing parts into target/toolchains, and tells cargo about them by the environment
+#   cross_toolchain    fetches missing parts into target/toolchains, and tells cargo about them by the environment and the array cargo_options
 #
 # A standard library works only with the build of rustc that compiled it, so each comes with its own rustc.
 # shellcheck disable=SC2154 # platform.sh sets the variables
 
-# The version that both Debian 12 and conda-forge have.
+# The version that both Debian 12 and conda-forge have. It is older than the one that Cargo.toml asks for, and must still compile the packages.
 cross_rust=1.96
 
 rust_from_debian() {
@@ -69,6 +69,7 @@ cross_toolchain() {
     if [ ! -d "$(rustc --print target-libdir --target "$triple")" ]; then
         [ -e "$rust/complete" ] || fetch_rust "$rust"
         export RUSTC=$rust/bin/rustc
+        cargo_options+=(--ignore-rust-version)
         if builds_standard_library; then export RUSTC_BOOTSTRAP=1 CARGO_UNSTABLE_BUILD_STD=std; fi
     fi
     export CARGO_BUILD_TARGET=$triple

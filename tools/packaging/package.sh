@@ -32,7 +32,7 @@ notices=THIRD-PARTY-NOTICES.txt
 
 # One cargo call for all libraries, so that what they share is built once and their last steps run side by side.
 libraries() (
-    local crates=("${languages[@]/#/--package=ponos-}")
+    local crates=("${languages[@]/#/--package=ponos-}") cargo_options=(--target-dir "$builds" --profile "$profile")
     crates=("${crates[@]/%kotlin/uniffi}")
     if [[ ${languages[*]} == *cli ]]; then crates+=(--bin ponos); fi
     if [ -n "$cross" ]; then
@@ -56,7 +56,7 @@ libraries() (
     for library in "$built"/build/ponos-*/*/out/lib{_ponos,ponos_node,ponos_uniffi}."$suffix"; do
         if [ "$library" -nt "$built/last-packaged" ]; then rm "$library"; fi
     done
-    cargo build --target-dir "$builds" --profile "$profile" --lib "${crates[@]}"
+    cargo build "${cargo_options[@]}" --lib "${crates[@]}"
     touch "$built/last-packaged"
 )
 

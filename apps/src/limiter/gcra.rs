@@ -125,7 +125,7 @@ pub(super) struct Request {
     /// How many more the caller wants in advance.
     pub(super) lease: u64,
     /// At least one limit.
-    pub(super) limits: SmallVec<Limit, 2>,
+    pub(super) limits: SmallVec<[Limit; 2]>,
     /// How long the caller would wait for tokens. If they come within that time, they are reserved for it.
     pub(super) patience: Duration,
 }
@@ -269,7 +269,7 @@ impl Bucket {
 ///
 /// A bucket is stored as two entries: one with its refill, and one with its count. 0.2.0 takes all entries with a flag in their period for
 /// those of periods that it does not use, and keeps them.
-struct Buckets(SmallVec<Bucket, 2>);
+struct Buckets(SmallVec<[Bucket; 2]>);
 
 /// The flag of an entry with a count.
 const COUNT: u64 = 1 << 63;
@@ -282,7 +282,7 @@ impl Buckets {
     fn read(mut state: &[u8], now: u128) -> Self {
         let next =
             || Some((state.try_get_u64().ok()?, state.try_get_u128().ok()?, state.try_get_u64().ok()?));
-        let entries: SmallVec<_, 4> = std::iter::from_fn(next).collect();
+        let entries: SmallVec<[_; 4]> = std::iter::from_fn(next).collect();
         let bucket = |&(period, full, refill): &(u64, u128, u64)| {
             // With another time, 0.2.0 has changed the bucket since.
             let count = entries.iter().find(|entry| entry.0 == period | COUNT && entry.1 == full);

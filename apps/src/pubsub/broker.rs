@@ -288,7 +288,7 @@ impl Broker {
         let audience = self.routes.find(topic);
         let mut sent = Sent::default();
         let mut first = Vec::new();
-        let mut copies = SmallVec::<(PeerId, Bytes), 4>::new();
+        let mut copies = SmallVec::<[(PeerId, Bytes); 4]>::new();
         // Returns whether the peer has no copy yet.
         let mut count = |copies: &[(PeerId, Bytes)], newest: Subscriber, subscribers| {
             let peer = newest.0;

@@ -6,7 +6,7 @@ use smallvec::SmallVec;
 
 use super::filter::{Filter, glob, levels};
 
-pub(super) type Matches<'a, T> = SmallVec<&'a T, 4>;
+pub(super) type Matches<'a, T> = SmallVec<[&'a T; 4]>;
 
 #[derive(Default)]
 pub(super) struct Index<T> {

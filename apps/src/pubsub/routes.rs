@@ -103,8 +103,8 @@ impl Audience<'_> {
         self.0.iter().flat_map(|route| &route.plain).map(|(peer, numbers)| (*peer, numbers))
     }
 
-    pub(super) fn groups(&self) -> SmallVec<&Bytes, 2> {
-        let mut names: SmallVec<_, _> = self.0.iter().flat_map(|route| route.groups.keys()).collect();
+    pub(super) fn groups(&self) -> SmallVec<[&Bytes; 2]> {
+        let mut names: SmallVec<_> = self.0.iter().flat_map(|route| route.groups.keys()).collect();
         names.sort_unstable();
         names.dedup();
         names

@@ -1,5 +1,6 @@
 //! Redis's processor time per task in a large application, beside the same backlog with one kind and one tenant.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -129,7 +130,7 @@ impl Application {
             if done.fetch_add(1, Ordering::Relaxed) + 1 == self.tasks {
                 all_done.notify_one();
             }
-            async { Ok::<_, !>(()) }
+            async { Ok::<_, Infallible>(()) }
         };
         let mut workers = Vec::new();
         for worker in 0..WORKERS {

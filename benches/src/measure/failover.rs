@@ -3,6 +3,7 @@
 //! With `PONOS_HOLD` set, each program is a worker whose handler prints `started` and never returns. If it is `first`, the program also
 //! adds the task.
 
+use std::convert::Infallible;
 use std::io::{BufRead, BufReader};
 use std::os::unix::process::CommandExt;
 use std::path::Path;
@@ -75,7 +76,7 @@ pub async fn hold(port: &str) -> ponos::Result<()> {
     let pool = Ponos::open(&format!("redis://127.0.0.1:{port}")).await?.pool("hold").await?;
     let hold = |_: Job| {
         println!("started");
-        std::future::pending::<Result<(), !>>()
+        std::future::pending::<Result<(), Infallible>>()
     };
     let worker = pool.work(Handlers::new().on("work", hold)).await?;
     if std::env::var("PONOS_HOLD").is_ok_and(|role| role == "first") {

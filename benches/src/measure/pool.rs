@@ -1,5 +1,6 @@
 //! Worker pools on Redis: asking for tasks, running them, how soon a handler starts, and what the server pays for it.
 
+use std::convert::Infallible;
 use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -138,7 +139,7 @@ async fn run_backlog(pool: &Pool) -> Result<f64> {
         if done.fetch_add(1, Ordering::Relaxed) + 1 == BACKLOG {
             told.notify_one();
         }
-        async { Ok::<_, !>(()) }
+        async { Ok::<_, Infallible>(()) }
     };
     let start = Instant::now();
     let options = with_short_retention().concurrency(CONCURRENCY);
@@ -183,7 +184,7 @@ async fn pick_up(pool: &Pool) -> Result<Sample> {
     let (starts, mut started) = mpsc::unbounded_channel();
     let work = move |_: Job| {
         let _ = starts.send(Instant::now()); // the last one may come when nobody waits any more
-        async { Ok::<_, !>(()) }
+        async { Ok::<_, Infallible>(()) }
     };
     let worker = pool.work(Handlers::new().on("work", work)).await?;
     let mut nanos = Vec::new();

@@ -3,6 +3,7 @@
 //! A machine with few cores cannot run many servers at full speed. So capacity is measured twice: as the processor time of the
 //! busiest shard for each task of the whole pool, and by the clock while each server is held to a small share of a core.
 
+use std::convert::Infallible;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
@@ -126,7 +127,7 @@ impl Layout {
         let (started, mut starts) = mpsc::channel(1);
         let handlers = Handlers::new().on("note", move |_: Job| {
             started.try_send(Instant::now()).expect("one task runs at a time");
-            async { Ok::<_, !>(()) }
+            async { Ok::<_, Infallible>(()) }
         });
         let mut workers = Vec::new();
         for _ in 0..IDLE_WORKERS {

@@ -1,5 +1,6 @@
 //! What tenants of a pool cost each other: how long small ones wait for a large one, and what a limit costs.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
@@ -70,7 +71,7 @@ fn until(
             if counts(&job) && done.fetch_add(1, Ordering::Relaxed) + 1 == tasks {
                 told.notify_one();
             }
-            Ok::<_, !>(())
+            Ok::<_, Infallible>(())
         }
     };
     (Handlers::new().on("work", work), all)

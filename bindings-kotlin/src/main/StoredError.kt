@@ -22,6 +22,7 @@ import java.sql.SQLException
 import java.time.Instant
 import java.util.UUID
 import kotlin.reflect.KClass
+import kotlin.uuid.Uuid
 
 private const val MAX_STORED_CAUSES = 4
 
@@ -39,6 +40,8 @@ private val parsers: Map<KClass<*>, (String) -> Any> = mapOf(
     BigDecimal::class to String::toBigDecimal,
     Instant::class to Instant::parse,
     UUID::class to UUID::fromString,
+    kotlin.time.Instant::class to kotlin.time.Instant::parse,
+    Uuid::class to Uuid::parse,
 )
 
 /** Null if a method of the error fails. */

@@ -1,6 +1,7 @@
 //! The expiry task of a client: it stores [alarms](ponos_model::alarm), and handles the due alarms of all clients.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::convert::Infallible;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -132,7 +133,7 @@ impl Agenda {
         Ok(())
     }
 
-    async fn keep_storing(&self) -> ! {
+    async fn keep_storing(&self) -> Infallible {
         loop {
             self.alarm_added.notified().await;
             while let Err(error) = self.store_alarms().await {
@@ -176,7 +177,7 @@ impl Agenda {
         });
     }
 
-    async fn keep_visiting(&self) -> ! {
+    async fn keep_visiting(&self) -> Infallible {
         tokio::select! {
             biased;
             () = self.until_alarm() => {}

@@ -1,5 +1,6 @@
 //! What the worker pool promises while nothing goes wrong, on every engine.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -26,7 +27,7 @@ async fn a_task_runs_and_gives_its_result_to_whoever_waits_anywhere() {
     everywhere(async |url| {
         let (client, other) = (Ponos::open(&url).await?, Ponos::open(&url).await?);
         let pool = open(&client).await?;
-        let greet = async |job: Job| Ok::<_, !>([b"hello ", job.payload()].concat());
+        let greet = async |job: Job| Ok::<_, Infallible>([b"hello ", job.payload()].concat());
         let task = pool.enqueue("greet", "ann").await?;
         assert_eq!(state(&task).await?, TaskState::Queued, "nobody is there to run it");
         let worker = open(&other).await?.work(Handlers::new().on("greet", greet)).await?;
@@ -51,7 +52,7 @@ async fn many_tasks_run_once_each_on_several_workers() {
             let (client, runs) = (Ponos::open(&url).await?, runs.clone());
             let count = move |_: Job| {
                 runs.fetch_add(1, Ordering::Relaxed);
-                async { Ok::<_, !>(()) }
+                async { Ok::<_, Infallible>(()) }
             };
             workers.push(open(&client).await?.work(Handlers::new().on("count", count)).await?);
             clients.push(client);
@@ -80,7 +81,7 @@ async fn many_tasks_run_once_each_on_several_workers() {
 async fn each_task_finds_a_worker_that_has_a_handler_for_it() {
     everywhere(async |url| {
         let (mail, video) = (Ponos::open(&url).await?, Ponos::open(&url).await?);
-        let done = |by: &'static str| move |_: Job| async move { Ok::<_, !>(by) };
+        let done = |by: &'static str| move |_: Job| async move { Ok::<_, Infallible>(by) };
         let pool = open(&mail).await?;
         let early = pool.enqueue("cut", "").await?;
         let _mail = pool.work(Handlers::new().on("send", done("mail"))).await?;
@@ -119,8 +120,8 @@ async fn a_task_that_fails_is_tried_again_and_then_given_up() {
                 3 => Ok("at last"),
                 attempt => Err(format!("attempt {attempt}")),
             })
-            .on("panics", async |_: Job| -> Result<(), !> { panic!("oh") })
-            .on("never", async |_: Job| Ok::<_, !>(Done::GiveUp("it is wrong".into())));
+            .on("panics", async |_: Job| -> Result<(), Infallible> { panic!("oh") })
+            .on("never", async |_: Job| Ok::<_, Infallible>(Done::GiveUp("it is wrong".into())));
         let _worker = pool.work(handlers).await?;
         let quick = || TaskOptions::default().backoff(Duration::from_millis(1), Duration::from_millis(5));
         let third = pool.enqueue_with("third", "", quick()).await?;
@@ -156,7 +157,7 @@ async fn tasks_of_a_key_run_one_after_the_other_in_order() {
                 tokio::task::yield_now().await;
                 assert_eq!(last.swap(number, Ordering::SeqCst), number - 1);
                 running.fetch_sub(1, Ordering::SeqCst);
-                Ok::<_, !>(())
+                Ok::<_, Infallible>(())
             }
         };
         let mut tasks = Vec::new();
@@ -223,7 +224,7 @@ async fn names_and_ids_keep_tasks_from_being_asked_for_twice() {
         };
         let (one, two) = (later("1").await?, later("2").await?);
         assert_eq!(one.id(), two.id(), "the second has become a part of the first");
-        let echo = async |job: Job| Ok::<_, !>(job.payload().to_vec());
+        let echo = async |job: Job| Ok::<_, Infallible>(job.payload().to_vec());
         let _worker = pool.work(Handlers::new().on("echo", echo).on("report", echo)).await?;
         assert_eq!(one.result().await?, "2");
         first.result().await?;
@@ -242,13 +243,13 @@ async fn what_a_closing_worker_has_others_have_at_once() {
         let stay = async |job: Job| {
             job.cancelled().await;
             std::future::pending::<()>().await;
-            Ok::<_, !>("never")
+            Ok::<_, Infallible>("never")
         };
         let options = WorkOptions::default().grace(Duration::from_millis(50));
         let worker = pool.work_with(Handlers::new().on("move", stay), options).await?;
         let task = pool.enqueue("move", "").await?;
         until("it runs", async || Ok::<_, ponos::Error>(state(&task).await? == TaskState::Running)).await?;
-        let finish = async |_: Job| Ok::<_, !>("elsewhere");
+        let finish = async |_: Job| Ok::<_, Infallible>("elsewhere");
         let _next = open(&other).await?.work(Handlers::new().on("move", finish)).await?;
         worker.close().await;
         assert_eq!(task.result().await?, "elsewhere");
@@ -276,7 +277,7 @@ async fn a_limit_holds_over_all_workers_and_costs_no_try() {
                 most.fetch_max(running.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
                 tokio::task::yield_now().await;
                 running.fetch_sub(1, Ordering::SeqCst);
-                Ok::<_, !>(())
+                Ok::<_, Infallible>(())
             }
         };
         let mut tasks = Vec::new();
@@ -318,7 +319,7 @@ async fn a_limit_that_is_lifted_at_any_moment_keeps_nothing_back() {
     everywhere(async |url| {
         let (client, other) = (Ponos::open(&url).await?, Ponos::open(&url).await?);
         let (pool, elsewhere) = (open(&client).await?, open(&other).await?);
-        let work = async |_: Job| Ok::<_, !>(());
+        let work = async |_: Job| Ok::<_, Infallible>(());
         let _worker = elsewhere.work(Handlers::new().on("work", work)).await?;
         let acme = Whose::Tenant("acme".into());
         for round in 0..100 {
@@ -345,7 +346,7 @@ async fn a_task_can_wait_for_others_and_be_ended_by_somebody_else() {
             let tokens = tokens.clone();
             async move { tokens.send(job.token()).await.map(|()| Done::Later(Duration::from_secs(60))) }
         };
-        let echo = async |job: Job| Ok::<_, !>(job.payload().to_vec());
+        let echo = async |job: Job| Ok::<_, Infallible>(job.payload().to_vec());
         let _worker = pool.work(Handlers::new().on("later", later).on("echo", echo)).await?;
         let first = pool.enqueue("later", "").await?;
         let second = pool.enqueue_with("echo", "then", TaskOptions::default().after(&first)).await?;
@@ -367,7 +368,7 @@ async fn a_pool_tells_who_works_and_what_was_given_up_and_ends_as_a_whole() {
     everywhere(async |url| {
         let (client, other) = (Ponos::open(&url).await?, Ponos::open(&url).await?);
         let (pool, elsewhere) = (open(&client).await?, open(&other).await?);
-        let fail = async |_: Job| Ok::<_, !>(Done::GiveUp("no".into()));
+        let fail = async |_: Job| Ok::<_, Infallible>(Done::GiveUp("no".into()));
         let _workers = (
             pool.work(Handlers::new().on("fail", fail)).await?,
             elsewhere.work(Handlers::new().on("fail", fail)).await?,
@@ -387,7 +388,7 @@ async fn a_pool_tells_who_works_and_what_was_given_up_and_ends_as_a_whole() {
         pool.shutdown().await?;
         assert_eq!(pool.workers().await?, []);
         dead[0].0.resume(Some("y".into())).await?;
-        let echo = async |job: Job| Ok::<_, !>(job.payload().to_vec());
+        let echo = async |job: Job| Ok::<_, Infallible>(job.payload().to_vec());
         let _worker = pool.work(Handlers::new().on("fail", echo)).await?;
         assert_eq!(task.result().await?, "y", "tasks stay");
         client.close().await;

@@ -1,6 +1,7 @@
 //! What a pool costs a Redis server: commands and time of a task, memory of one that waits, and what idle workers ask.
 #![allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -34,7 +35,7 @@ fn count(done: &Arc<AtomicUsize>) -> Handlers {
     let done = done.clone();
     let work = move |_: Job| {
         done.fetch_add(1, Ordering::Relaxed);
-        async { Ok::<_, !>(()) }
+        async { Ok::<_, Infallible>(()) }
     };
     Handlers::new().on("work", work)
 }

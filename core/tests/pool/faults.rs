@@ -1,6 +1,7 @@
 //! What the worker pool promises when workers are killed, stopped or cut off, and when the server is.
 #![allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
@@ -49,7 +50,7 @@ async fn what_a_killed_worker_had_runs_elsewhere_soon_after_a_lease_and_costs_no
     for task in &tasks {
         runs(task).await?;
     }
-    let finish = async |_: Job| Ok::<_, !>("elsewhere");
+    let finish = async |_: Job| Ok::<_, Infallible>("elsewhere");
     let _worker = pool.work(Handlers::new().on("hold", finish)).await?;
     victim.kill();
     let killed = Instant::now();
@@ -117,7 +118,7 @@ async fn a_worker_that_is_cut_off_stops_before_another_begins() -> Result<()> {
         async move {
             std::future::pending::<()>().await;
             drop(at_work);
-            Ok::<_, !>(())
+            Ok::<_, Infallible>(())
         }
     };
     let _worker = open(&far).await?.work(Handlers::new().on("stay", stay)).await?;
@@ -130,7 +131,7 @@ async fn a_worker_that_is_cut_off_stops_before_another_begins() -> Result<()> {
     line.freeze();
     let check = move |_: Job| {
         let overlap = at_work.load(Ordering::SeqCst);
-        async move { Ok::<_, !>(overlap.to_string()) }
+        async move { Ok::<_, Infallible>(overlap.to_string()) }
     };
     let _next = pool.work(Handlers::new().on("stay", check)).await?;
     for task in &tasks {
@@ -148,7 +149,7 @@ async fn lost_connections_lose_no_task_and_cost_none_a_retry() -> Result<()> {
     let server = RedisServer::start();
     let line = Proxy::start(server.port()).await;
     let (near, far) = (Ponos::open(&server.url()).await?, Ponos::open(&line.url()).await?);
-    let work = async |_: Job| Ok::<_, !>("done");
+    let work = async |_: Job| Ok::<_, Infallible>("done");
     let _worker = open(&far).await?.work(Handlers::new().on("work", work)).await?;
     let pool = open(&near).await?;
     let mut tasks = Vec::new();
@@ -174,7 +175,7 @@ async fn after_a_restart_of_the_server_the_same_handles_work_on() -> Result<()> 
     let mut server = RedisServer::start();
     let client = Ponos::open(&server.url()).await?;
     let pool = open(&client).await?;
-    let work = async |_: Job| Ok::<_, !>("done");
+    let work = async |_: Job| Ok::<_, Infallible>("done");
     let worker = pool.work(Handlers::new().on("work", work)).await?;
     assert_eq!(pool.enqueue("work", "").await?.result().await?, "done");
     server.restart(); // it has forgotten all

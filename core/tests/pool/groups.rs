@@ -1,5 +1,6 @@
 //! Groups of workers: whose tasks they run, and what becomes of a tenant that is assigned to another group.
 
+use std::convert::Infallible;
 use std::time::Duration;
 
 use ponos::pool::{
@@ -26,7 +27,7 @@ fn named(group: &'static str) -> Handlers {
         }
         Ok::<_, ponos::Error>(())
     };
-    let tell = move |_: Job| async move { Ok::<_, !>(group) };
+    let tell = move |_: Job| async move { Ok::<_, Infallible>(group) };
     Handlers::new().on("where", tell).resident("stay", stay)
 }
 

@@ -1,6 +1,7 @@
 //! How many tasks run at once when limits say so, on every engine.
 #![allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
@@ -51,7 +52,7 @@ fn counted(count: &Arc<Count>) -> Handlers {
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
             count.done.fetch_add(1, Ordering::SeqCst);
-            Ok::<_, !>(())
+            Ok::<_, Infallible>(())
         }
     })
 }

@@ -1,5 +1,6 @@
 //! The server loses a single key of a pool while a worker is there.
 
+use std::convert::Infallible;
 use std::time::Duration;
 
 use ponos::pool::{Handlers, Job, PoolOptions, TaskOptions};
@@ -11,7 +12,7 @@ async fn goes_on_without(part: &str, logged: &str) -> Result<()> {
     let (server, log) = (RedisServer::start(), Log::capture());
     let client = Ponos::open(&patient(&server.url())).await?;
     let pool = client.pool_with("p", PoolOptions::default().slots(64).lease(Duration::from_secs(1))).await?;
-    let _worker = pool.work(Handlers::new().on("work", async |_: Job| Ok::<_, !>("done"))).await?;
+    let _worker = pool.work(Handlers::new().on("work", async |_: Job| Ok::<_, Infallible>("done"))).await?;
     soon("the first task", pool.enqueue("work", "").await?.result()).await?;
     assert_eq!(server.command(&["UNLINK", &format!("ponos:{{p}}:w:p:{part}")]), ":1\r\n");
     let keyed = pool.enqueue_with("work", "", TaskOptions::default().key("k")).await?;

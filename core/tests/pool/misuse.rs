@@ -1,6 +1,7 @@
 //! What programs that use a pool in a wrong way are told, and that nothing is lost by it.
 #![allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
 
+use std::convert::Infallible;
 use std::time::Duration;
 
 use ponos::pool::{Handlers, Job, Pool, PoolOptions, Resident, TaskOptions, TaskState, Whose, WorkOptions};
@@ -85,7 +86,7 @@ async fn what_a_handler_stores_has_the_same_limit_as_a_payload() {
                 told(job.remember("part", large()).await, ErrorKind::Invalid, TOO_MUCH);
                 told(job.remember(&"x".repeat(201), "").await, ErrorKind::Invalid, "the name has 201 bytes");
                 told(job.done_with(step, large()).await, ErrorKind::Invalid, TOO_MUCH);
-                Ok::<_, !>(large())
+                Ok::<_, Infallible>(large())
             }
         };
         let stays = move |mut resident: Resident| async move {
@@ -147,7 +148,7 @@ async fn what_nobody_can_run_waits_and_is_seen() {
     everywhere(async |client| {
         let pool = client.pool("p").await?;
         let tasks = [pool.enqueue("later", "").await?, pool.dispatch("stay", "k", "").await?];
-        let work = async |_: Job| Ok::<_, !>("done");
+        let work = async |_: Job| Ok::<_, Infallible>("done");
         let _other = pool.work(Handlers::new().on("other", work)).await?;
         assert_eq!(pool.enqueue("other", "").await?.result().await?, "done");
         for task in &tasks {
@@ -167,7 +168,7 @@ async fn what_nobody_can_run_waits_and_is_seen() {
 async fn a_handler_that_hangs_fails_at_its_time_limit() {
     everywhere(async |client| {
         let pool = client.pool("p").await?;
-        let hangs = async |_: Job| std::future::pending::<Result<(), !>>().await;
+        let hangs = async |_: Job| std::future::pending::<Result<(), Infallible>>().await;
         let _worker = pool.work(Handlers::new().on("hangs", hangs)).await?;
         let options = TaskOptions::default().retries(0).time_limit(Duration::from_millis(50));
         let task = pool.enqueue_with("hangs", "", options).await?;
@@ -182,9 +183,9 @@ async fn handlers_that_panic_or_never_end_stop_nobody_else() {
     everywhere(async |client| {
         let pool = client.pool("p").await?;
         let panics = async |_: Job| -> Result<(), Error> { panic!("oh") };
-        let hangs = async |_: Job| std::future::pending::<Result<(), !>>().await;
-        let stays = async |_: Resident| std::future::pending::<Result<(), !>>().await;
-        let work = async |_: Job| Ok::<_, !>("done");
+        let hangs = async |_: Job| std::future::pending::<Result<(), Infallible>>().await;
+        let stays = async |_: Resident| std::future::pending::<Result<(), Infallible>>().await;
+        let work = async |_: Job| Ok::<_, Infallible>("done");
         let handlers =
             Handlers::new().on("panics", panics).on("hangs", hangs).resident("stays", stays).on("work", work);
         let options = WorkOptions::default().grace(Duration::from_millis(50));

@@ -5,6 +5,7 @@
     reason = "tests have a clock of their own, and say what they measure"
 )]
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -28,7 +29,7 @@ async fn at_work(server: &RedisServer, lease: Duration) -> Result<(Pool, Worker,
         let told = wait.clone();
         async move {
             told.notified().await;
-            Ok::<_, !>("done")
+            Ok::<_, Infallible>("done")
         }
     };
     let worker = pool.work(Handlers::new().on("work", work)).await?;
@@ -65,7 +66,7 @@ async fn a_worker_can_be_closed_while_the_server_refuses_all_writes() -> Result<
     set(&server, "min-replicas-to-write", "1");
     soon("the end of the worker", worker.close()).await;
     set(&server, "min-replicas-to-write", "0");
-    let finish = async |_: Job| Ok::<_, !>("elsewhere");
+    let finish = async |_: Job| Ok::<_, Infallible>("elsewhere");
     let _other = pool.work(Handlers::new().on("work", finish)).await?;
     assert_eq!(soon("the end", task.result()).await?, "elsewhere");
     Ok(())

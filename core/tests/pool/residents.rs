@@ -2,6 +2,7 @@
 #![allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
 
 use std::collections::BTreeSet;
+use std::convert::Infallible;
 use std::time::Duration;
 
 use ponos::pool::{
@@ -136,7 +137,7 @@ async fn a_schedule_makes_one_task_for_each_tick_however_many_workers_there_are(
     everywhere(async |url| {
         let (client, other) = (Ponos::open(&url).await?, Ponos::open(&url).await?);
         let (pool, elsewhere) = (open(&client).await?, open(&other).await?);
-        let tick = async |job: Job| Ok::<_, !>(job.payload().to_vec());
+        let tick = async |job: Job| Ok::<_, Infallible>(job.payload().to_vec());
         let _workers = (
             pool.work(Handlers::new().on("tick", tick)).await?,
             elsewhere.work(Handlers::new().on("tick", tick)).await?,

@@ -1,6 +1,7 @@
 //! What happens while tasks run: children, progress, shares of tenants, and handlers that are stuck.
 #![allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
 
+use std::convert::Infallible;
 use std::time::Duration;
 
 use ponos::pool::{
@@ -18,7 +19,7 @@ async fn holding(pool: &Pool, options: WorkOptions) -> Result<(Worker, mpsc::Rec
     let (tell, jobs) = mpsc::channel(9);
     let hold = move |job: Job| {
         tell.try_send(job).expect("there is room");
-        std::future::pending::<Result<(), !>>()
+        std::future::pending::<Result<(), Infallible>>()
     };
     Ok((pool.work_with(Handlers::new().on("hold", hold), options).await?, jobs))
 }
@@ -105,7 +106,8 @@ async fn others_take_over_from_an_event_loop_that_stays_blocked_and_it_joins_aga
         let blocked = pool.work_hosted(vec![("work".into(), 0..=0, KindOptions::default())], options).await?;
         let task = pool.enqueue("work", "").await?;
         super::fetch(&blocked).await;
-        let _other = pool.work(Handlers::new().on("work", async |_: Job| Ok::<_, !>("other"))).await?;
+        let _other =
+            pool.work(Handlers::new().on("work", async |_: Job| Ok::<_, Infallible>("other"))).await?;
         assert_eq!(task.result().await?, "other");
         until("it is not listed", async || Ok::<_, Error>(pool.workers().await?.len() == 1)).await?;
         assert!(blocked.runtime().exchange(Vec::new(), 1, drop).is_some(), "it has not ended");

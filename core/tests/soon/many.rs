@@ -1,6 +1,7 @@
 //! Very many tasks wait: a new worker starts at once, all run though a worker is killed, and no call keeps the server busy for long.
 #![allow(clippy::print_stdout, reason = "it says what it measures")]
 
+use std::convert::Infallible;
 use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, AtomicUsize, Ordering};
@@ -73,7 +74,8 @@ async fn victim_runs_them_for_ever() {
     let client = Ponos::open(&url).await.expect("the server is there");
     let pool = open(&client).await.expect("the pool is there");
     let options = WorkOptions::default().concurrency(tasks() / 10);
-    let handlers = Handlers::new().on("count", |_: Job| std::future::pending::<std::result::Result<(), !>>());
+    let handlers =
+        Handlers::new().on("count", |_: Job| std::future::pending::<std::result::Result<(), Infallible>>());
     let _worker = pool.work_with(handlers, options).await.expect("it can join");
     std::future::pending::<()>().await;
 }
@@ -107,7 +109,7 @@ async fn very_many_tasks_all_run_though_their_worker_dies() -> Result<()> {
             let number: usize = String::from_utf8_lossy(job.payload()).parse().expect("a number");
             runs[number].fetch_add(1, Ordering::Relaxed);
             all.fetch_add(1, Ordering::Relaxed);
-            async { Ok::<_, !>(()) }
+            async { Ok::<_, Infallible>(()) }
         }
     };
     let worker = pool.work(Handlers::new().on("count", count)).await?;
@@ -189,7 +191,7 @@ async fn use_pool(pool: &Pool, tasks: usize) -> Result<()> {
     let counter = ran.clone();
     let count = move |_: Job| {
         counter.fetch_add(1, Ordering::Relaxed);
-        async { Ok::<_, !>(()) }
+        async { Ok::<_, Infallible>(()) }
     };
     let worker = pool.work(Handlers::new().on("count", count)).await?;
     for _ in 0..tasks / 20 {

@@ -4,6 +4,7 @@
 #![allow(clippy::disallowed_methods, reason = "tests have a clock of their own")]
 
 use std::collections::BTreeSet;
+use std::convert::Infallible;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -122,7 +123,7 @@ impl Program {
                 note(&log, job.payload(), job.kind(), group);
                 async {
                     sleep(TASK_TIME).await;
-                    Ok::<_, !>(())
+                    Ok::<_, Infallible>(())
                 }
             };
             let handlers = KINDS.iter().fold(Handlers::new(), |all, kind| all.on(kind, handler.clone()));
@@ -132,7 +133,7 @@ impl Program {
             let log = log.clone();
             self.stream.serve(group, move |event: Delivery, _| {
                 note(&log, &event.payload(), group, "consumer");
-                async { Ok::<_, !>(()) }
+                async { Ok::<_, Infallible>(()) }
             })
         });
         Ok((try_join_all(workers).await?, try_join_all(servings).await?))

@@ -11,6 +11,7 @@ mod random_controls;
 mod recovery;
 mod shares;
 
+use std::convert::Infallible;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -92,7 +93,7 @@ impl Runs {
                 let running = running;
                 sleep(ms(String::from_utf8_lossy(job.payload()).parse().unwrap())).await;
                 running.0.0.lock().unwrap()[running.1].has_returned = true;
-                Ok::<_, !>(())
+                Ok::<_, Infallible>(())
             }
         };
         let handlers = ALL_KINDS.iter().fold(Handlers::new(), |all, kind| all.on(kind, handler.clone()));

@@ -40,7 +40,7 @@ impl Default for Pipeline {
 }
 
 /// The indexes of commands that run together: one command, or several with the same only key.
-type Batch = SmallVec<usize, 2>;
+type Batch = SmallVec<[usize; 2]>;
 
 impl Pipeline {
     pub(super) fn push(&mut self, command: Command) {
@@ -88,7 +88,7 @@ impl Pipeline {
 async fn run_all(database: &Database, commands: &[Command], protocol: Protocol) -> Vec<Answer> {
     let mut answers = vec![Ok(Reply::Null); commands.len()];
     for round in rounds(commands, STEP.min(database.services.max_value())) {
-        let run = async |batch: &Batch| -> SmallVec<Answer, 1> {
+        let run = async |batch: &Batch| -> SmallVec<[Answer; 1]> {
             match batch[..] {
                 [at] => [database.run(&commands[at], protocol).await].into(),
                 _ => run_as_step(database, batch.iter().map(|at| commands[*at].clone()).collect(), protocol)

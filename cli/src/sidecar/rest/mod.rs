@@ -9,6 +9,7 @@ mod routes;
 mod stores;
 mod topics;
 
+use std::convert::Infallible;
 use std::pin::pin;
 use std::sync::Arc;
 
@@ -31,7 +32,7 @@ pub(super) async fn serve(port: Port, services: Arc<Services>) {
 }
 
 async fn connection(socket: TcpStream, services: Arc<Services>) {
-    let service = service_fn(|request| routes::answer(services.clone(), request).map(Ok::<_, !>));
+    let service = service_fn(|request| routes::answer(services.clone(), request).map(Ok::<_, Infallible>));
     let mut http = http1::Builder::new();
     http.timer(TokioTimer::new()).header_read_timeout(READ_TIMEOUT).max_buf_size(MAX_HEAD);
     let mut connection = pin!(http.serve_connection(TokioIo::new(socket), service));

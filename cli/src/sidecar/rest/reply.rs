@@ -1,5 +1,7 @@
 //! Responses, and the status of each error.
 
+use std::convert::Infallible;
+
 use bytes::Bytes;
 use http_body_util::BodyExt;
 use http_body_util::combinators::UnsyncBoxBody;
@@ -11,7 +13,7 @@ use serde_json::{Value, json};
 use crate::failure::explain;
 use crate::http;
 
-pub(super) type Response = hyper::Response<UnsyncBoxBody<Bytes, !>>;
+pub(super) type Response = hyper::Response<UnsyncBoxBody<Bytes, Infallible>>;
 
 /// The response to a request that has failed.
 pub(super) struct Refusal(pub(super) Box<Response>);

@@ -155,12 +155,12 @@ impl Known {
 
 impl Cache {
     pub(crate) fn get(&self, table: Table, key: &[u8]) -> Result<Option<Bytes>, Miss> {
-        let known = self.tables.get(&table).ok_or_else(|| Miss(Key::from(key)))?;
+        let known = self.tables.get(&table).ok_or_else(|| Miss(Key::from_slice(key)))?;
         if let Some(row) = known.rows.get(key) {
             row.used.set(self.tick);
             return Ok(Some(row.value.clone()));
         }
-        if known.known_until(key) > key { Ok(None) } else { Err(Miss(Key::from(key))) }
+        if known.known_until(key) > key { Ok(None) } else { Err(Miss(Key::from_slice(key))) }
     }
 
     /// Visits the rows of a range as far as they are known.
@@ -239,7 +239,7 @@ impl Cache {
         let old = match value {
             Some(value) => {
                 self.bytes += size(key, &value);
-                known.rows.insert(Key::from(key), Row { value, used: Cell::new(self.tick) })
+                known.rows.insert(Key::from_slice(key), Row { value, used: Cell::new(self.tick) })
             }
             None => known.rows.remove(key),
         };

@@ -122,7 +122,7 @@ fn action() -> impl Strategy<Value = Action> {
 
 /// Keys share their first bytes in fours, so that an eviction has runs.
 fn key(number: u8) -> Key {
-    if number < 16 { Key::from(&[number / 4, number]) } else { NO_END.into() }
+    if number < 16 { Key::from_slice(&[number / 4, number]) } else { NO_END.into() }
 }
 
 fn write(model: &mut Model, number: u8, is_put: bool) {

@@ -61,7 +61,7 @@ impl Changes {
                 continue;
             }
             load += Load { rows: 1, bytes: value.as_ref().map_or(0, Bytes::len) };
-            match self.0.entry(table).or_default().entry(Key::from(key)) {
+            match self.0.entry(table).or_default().entry(Key::from_slice(key)) {
                 Entry::Occupied(change) => change.into_mut().value = value,
                 Entry::Vacant(place) => _ = place.insert(Change { before, value }),
             }
@@ -86,9 +86,11 @@ impl Changes {
             for (key, change) in changes.iter().filter(|(_, change)| !change.before.is(change.value.as_ref()))
             {
                 if !change.before.is(None) {
-                    commit.deleted.push((*table, key.clone()));
+                    commit.deleted.push((*table, Key::from_slice(key)));
                 }
-                commit.inserted.extend(change.value.clone().map(|value| (*table, key.clone(), value)));
+                commit
+                    .inserted
+                    .extend(change.value.clone().map(|value| (*table, Key::from_slice(key), value)));
             }
         }
     }

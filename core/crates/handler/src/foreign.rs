@@ -1,5 +1,6 @@
 //! Handlers of another language: its loop fetches calls and reports their ends, and a watchdog notices if it does not.
 
+use std::convert::Infallible;
 use std::time::Duration;
 
 use ponos_model::handler::call::{CancelLevel, PATIENCE, StopReason, Terms};
@@ -111,7 +112,7 @@ impl<W: Work> Runtime<W> {
 
     /// Keeps the timers and watches the language. The owner of a runtime runs this for as long as that lives.
     /// `on_silence` gets the time for which the language owes a fetch, and `on_blocked` is called when that is too long.
-    pub async fn drive(&self, on_silence: impl Fn(Duration), on_blocked: impl Fn()) -> ! {
+    pub async fn drive(&self, on_silence: impl Fn(Duration), on_blocked: impl Fn()) -> Infallible {
         tokio::select! {
             biased;
             never = self.keep_time() => never,
@@ -119,7 +120,7 @@ impl<W: Work> Runtime<W> {
         }
     }
 
-    async fn watch_language(&self, on_silence: impl Fn(Duration), on_blocked: impl Fn()) -> ! {
+    async fn watch_language(&self, on_silence: impl Fn(Duration), on_blocked: impl Fn()) -> Infallible {
         let mut probed = time::machine();
         let mut before = Duration::ZERO;
         loop {

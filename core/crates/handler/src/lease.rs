@@ -1,5 +1,6 @@
 //! The lease of a worker or consumer: the clock and the waiting around `model/src/handler/lease.rs`. An engine only stores heartbeats.
 
+use std::convert::Infallible;
 use std::future::pending;
 use std::sync::Arc;
 use std::time::Duration;
@@ -79,7 +80,7 @@ impl Lease {
         position: impl Fn() -> Option<P>,
         report: impl Fn(bool),
         duty: impl Fn(Duty) -> F,
-    ) -> ! {
+    ) -> Infallible {
         let next_duty = |rules: &mut Rules, now| match rules.renew(now, engine()) {
             Some(beat) => Ok(Duty::Renew(beat)),
             None if rules.looks(now) => Ok(Duty::Look),
@@ -106,7 +107,7 @@ impl Lease {
         }
     }
 
-    async fn watch(&self, report: impl Fn(bool)) -> ! {
+    async fn watch(&self, report: impl Fn(bool)) -> Infallible {
         loop {
             if let Some(term) = self.term() {
                 self.leaves(Some(term)).await;

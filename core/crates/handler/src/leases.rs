@@ -1,5 +1,6 @@
 //! Further leases of a runtime. A worker has one in each part of its pool, and the end of one fences only its own calls.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 
 use ponos_model::handler::call::{CancelLevel, Interrupt, Terms};
@@ -53,7 +54,7 @@ impl<W: Work> Runtime<W> {
     }
 
     /// Fences the calls of a further lease whenever it ends.
-    pub async fn follow_lease(&self, lease: &Arc<Lease>) -> ! {
+    pub async fn follow_lease(&self, lease: &Arc<Lease>) -> Infallible {
         let position = self.state.lock().position_of(lease);
         loop {
             lease.leaves(self.update(|state| state.check_lease(position))).await;

@@ -1,5 +1,6 @@
 //! The lock, the timers and the waiting around the model of calls.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -164,7 +165,7 @@ impl<W: Work> Runtime<W> {
     }
 
     /// Ends time limits, graces and leases in time.
-    pub(crate) async fn keep_time(&self) -> ! {
+    pub(crate) async fn keep_time(&self) -> Infallible {
         loop {
             let (due, term) = self.update(|state| {
                 let due = state.calls.next_deadline();

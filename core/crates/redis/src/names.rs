@@ -147,15 +147,15 @@ pub(super) fn tombstone(head: &[u8]) -> Vec<u8> {
 pub(super) fn fence(head: &[u8], client: &str) -> Option<FenceKey> {
     let (_, key) = str::from_utf8(head).ok()?.split_once("}:")?;
     let (_, part) = key.rsplit_once(':').filter(|_| is_head(key))?;
-    let mut fence = FenceKey::from(head);
+    let mut fence = FenceKey::from_slice(head);
     for piece in [":fence-", client, ":", part, "-"] {
-        fence.extend(piece.as_bytes());
+        fence.extend_from_slice(piece.as_bytes());
     }
     Some(fence)
 }
 
 /// Each write needs one, so it is on the stack unless the name is long.
-pub(super) type FenceKey = smallvec::SmallVec<u8, 96>;
+pub(super) type FenceKey = smallvec::SmallVec<[u8; 96]>;
 
 /// Whether a key, without its prefix and scope, is no data of an object: a [`tombstone`], a [`fence`], or the declaration of
 /// `lua/policy.lua`.

@@ -42,7 +42,7 @@ pub struct Packet {
 }
 
 /// Some messages. A single one needs no allocation.
-pub type Payloads = SmallVec<Bytes, 1>;
+pub type Payloads = SmallVec<[Bytes; 1]>;
 
 /// About how much memory a message takes.
 #[must_use]

@@ -1,5 +1,6 @@
 //! The backend: one thread that commits all waiting commands together, and one that reads, so that no read waits for a flush.
 
+use std::convert::Infallible;
 use std::future::ready;
 use std::path::Path;
 use std::sync::Arc;
@@ -108,7 +109,7 @@ impl Sqlite {
     }
 
     /// Reports an outage if no process commits for a while. A long queue alone is none.
-    async fn report_standstill(&self) -> ! {
+    async fn report_standstill(&self) -> Infallible {
         time::sleep_awake(time::awake() + STANDSTILL_DELAY).await;
         let mut last = None;
         loop {

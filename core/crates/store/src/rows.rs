@@ -14,7 +14,7 @@ use smallvec::SmallVec;
 pub struct Table(pub u64);
 
 /// The key of a row. Most are short enough to need no allocation.
-pub type Key = SmallVec<u8, 32>;
+pub type Key = SmallVec<[u8; 32]>;
 
 /// Some keys of a table, and the order in which they are read.
 #[derive(Clone, Copy, Debug, Default)]
@@ -36,7 +36,7 @@ pub const NO_END: &[u8] = &[u8::MAX; 32];
 #[must_use]
 pub fn end_of_prefix(prefix: &[u8]) -> Key {
     let Some(last) = prefix.iter().rposition(|byte| *byte < u8::MAX) else { return NO_END.into() };
-    let mut end = Key::from(&prefix[..=last]);
+    let mut end = Key::from_slice(&prefix[..=last]);
     end[last] += 1;
     end
 }
@@ -129,7 +129,7 @@ impl Buffer {
     /// Writes a slot, or forgets it. Returns the one before.
     pub(crate) fn replace(&mut self, table: Table, key: &[u8], slot: Option<Slot>) -> Option<Slot> {
         if let Some(slot) = slot {
-            return self.tables.entry(table).or_default().insert(Key::from(key), slot);
+            return self.tables.entry(table).or_default().insert(Key::from_slice(key), slot);
         }
         let rows = self.tables.get_mut(&table)?;
         let before = rows.remove(key);

@@ -132,7 +132,7 @@ impl<'a> Transaction<'a> {
         let mut rows = Vec::new();
         let mut bytes = 0;
         self.scan(table, range.expecting(limit.rows), |key, value| {
-            rows.push((Key::from(key), value.clone()));
+            rows.push((Key::from_slice(key), value.clone()));
             bytes += key.len() + value.len();
             rows.len() < limit.rows && bytes < limit.bytes
         });
@@ -143,7 +143,7 @@ impl<'a> Transaction<'a> {
     pub(crate) fn first(&self, table: Table, from: &[u8]) -> Option<(Key, Bytes)> {
         let mut row = None;
         self.scan(table, Range::since(from).expecting(1), |key, value| {
-            row = Some((Key::from(key), value.clone()));
+            row = Some((Key::from_slice(key), value.clone()));
             false
         });
         row
@@ -179,7 +179,7 @@ impl<'a> Transaction<'a> {
         // A deletion has to be remembered only if it hides a row of the snapshot.
         let slot = (value.is_some() || self.base.is_some()).then_some(value);
         let before = self.buffer.replace(table, key, slot);
-        self.buffer.undo.push((table, Key::from(key), before));
+        self.buffer.undo.push((table, Key::from_slice(key), before));
     }
 
     pub(crate) fn delete_prefix(&mut self, table: Table, prefix: &[u8]) {

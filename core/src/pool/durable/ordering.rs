@@ -1,5 +1,6 @@
 //! Hands the ends of calls to a handler one at a time, in the order that `replay.rs` of the model decides.
 
+use std::convert::Infallible;
 use std::fmt::Display;
 use std::time::Duration;
 
@@ -271,7 +272,7 @@ impl Job {
     }
 
     /// Returns what tells a completed call of its turn; nothing if that is now.
-    fn queue(&self, call: CallId, end: Delivery) -> Option<oneshot::Receiver<oneshot::Sender<!>>> {
+    fn queue(&self, call: CallId, end: Delivery) -> Option<oneshot::Receiver<oneshot::Sender<Infallible>>> {
         let mut journal = self.run.journal();
         // Nothing follows the return of a handler, and a resident is never replayed.
         if journal.has_returned() || self.run.task.is_resident() {
@@ -295,7 +296,7 @@ impl Job {
     }
 
     /// Delivers the ends that could not be delivered at once.
-    pub(super) async fn deliver_in_order(&self) -> ! {
+    pub(super) async fn deliver_in_order(&self) -> Infallible {
         let mut waited_ms = 0;
         let mut last_mark = None;
         loop {

@@ -2,6 +2,7 @@
 //!
 //! That memory is bounded. When it is used up, handlers keep their permits, so the worker claims more slowly.
 
+use std::convert::Infallible;
 use std::future::pending;
 use std::time::Duration;
 
@@ -46,10 +47,10 @@ impl Job {
         }
     }
 
-    pub(super) async fn lend_permit_while_idle(&self) -> ! {
+    pub(super) async fn lend_permit_while_idle(&self) -> Infallible {
         let Self { runner, run, .. } = self;
         if run.task.is_resident() {
-            pending::<!>().await;
+            pending::<()>().await;
         }
         loop {
             while !run.journal().may_lend_permit() {

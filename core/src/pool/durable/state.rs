@@ -1,6 +1,7 @@
 //! What durable functions keep for each run and each worker.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::convert::Infallible;
 use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
 
@@ -38,7 +39,7 @@ pub(crate) struct RunState {
     /// The mailboxes that its handler has read, by name.
     pub(super) mailboxes: Mutex<BTreeMap<SmolStr, MailboxCursor>>,
     /// What tells each completed call of its turn. The call drops the inner sender when it has taken its end.
-    pub(super) deliveries: Mutex<BTreeMap<CallId, oneshot::Sender<oneshot::Sender<!>>>>,
+    pub(super) deliveries: Mutex<BTreeMap<CallId, oneshot::Sender<oneshot::Sender<Infallible>>>>,
     /// Held while events are on their way to the engine.
     pub(super) event_writer: tokio::sync::Mutex<()>,
     /// From when on a draining run begins steps again, because a function has not ended.

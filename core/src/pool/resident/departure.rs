@@ -1,5 +1,6 @@
 //! Shutdown of a resident's handler at a stop or a move.
 
+use std::convert::Infallible;
 use std::future::pending;
 
 use ponos_macros::boxed;
@@ -15,7 +16,7 @@ impl Runner {
     /// The call is not interrupted. So the resident keeps its claim while its handler cleans up, and its next
     /// run does not overlap with that.
     #[boxed]
-    pub(super) async fn cancel_on_stop(&self, run: &Run) -> ! {
+    pub(super) async fn cancel_on_stop(&self, run: &Run) -> Infallible {
         if self.handlers.cancels_on_stop(&run.task.spec.kind) {
             run.until(|control| departure(control).is_some()).await;
             // Decided first: a cancelled handler may return or fail, and means nothing by either.

@@ -1,5 +1,6 @@
 //! The points at which a worker hands the run of a resident to this folder.
 
+use std::convert::Infallible;
 use std::time::Duration;
 
 use ponos_model::error::Result;
@@ -20,7 +21,7 @@ impl ResidentHooks for Run {
         runner.receive(self, true).await
     }
 
-    async fn follow_inbox(&self, runner: &Runner) -> ! {
+    async fn follow_inbox(&self, runner: &Runner) -> Infallible {
         tokio::select! {
             biased;
             never = runner.fetch_mail(self) => never,

@@ -3,6 +3,7 @@
 //! a handler that never asks for messages.
 
 use std::collections::VecDeque;
+use std::convert::Infallible;
 use std::future::pending;
 use std::sync::Arc;
 
@@ -62,7 +63,7 @@ impl Mail {
 
 impl Runner {
     #[boxed]
-    pub(super) async fn fetch_mail(&self, run: &Run) -> ! {
+    pub(super) async fn fetch_mail(&self, run: &Run) -> Infallible {
         loop {
             run.until(|control| control.mail.has_updates).await;
             if self.receive(run, false).await.is_err() {

@@ -66,8 +66,9 @@ fn is_frame(line: &str) -> bool {
     let is_error =
         |name: &str| !name.contains(' ') && (name.ends_with("Error") || name.ends_with("Exception"));
     let names_error = text.split_once(": ").is_some_and(|(name, _)| is_error(name));
-    let is_cause =
-        ["[cause]", "Caused by:", "Suppressed:", "code:"].iter().any(|start| text.starts_with(start));
+    let is_cause = ["[cause]", "[error]", "[suppressed]", "Caused by:", "Suppressed:", "code:"]
+        .iter()
+        .any(|start| text.starts_with(start));
     line.starts_with([' ', '\t']) && !names_error && !is_cause
 }
 

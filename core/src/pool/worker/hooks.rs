@@ -1,6 +1,7 @@
 //! All that a worker knows of durable functions and residents. The folders `durable` and `resident` implement these traits for
 //! [`Run`](super::run::Run), and their state is opaque here. A plain task passes through the same hooks, which then do next to nothing.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -90,7 +91,7 @@ pub(crate) trait ResidentHooks {
     async fn load_inbox(&self, runner: &Self::Runner) -> Result<()>;
 
     /// Runs beside the handler.
-    async fn follow_inbox(&self, runner: &Self::Runner) -> !;
+    async fn follow_inbox(&self, runner: &Self::Runner) -> Infallible;
 
     /// What it means that the handler has returned with `done`.
     fn outcome_of_return(&self, runner: &Self::Runner, done: Outcome) -> Outcome;

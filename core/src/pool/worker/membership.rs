@@ -1,5 +1,6 @@
 //! A worker's membership: it joins, renews its lease, evicts dead workers, and leaves.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 
 use ponos_base::time;
@@ -99,7 +100,7 @@ impl Runner {
     }
 
     #[boxed]
-    pub(super) async fn keep_lease(self: &Arc<Self>) -> ! {
+    pub(super) async fn keep_lease(self: &Arc<Self>) -> Infallible {
         let report = |holds| {
             if holds {
                 tracing::info!(pool = self.pool.name(), "the worker has its lease again");

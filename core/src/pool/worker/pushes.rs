@@ -2,6 +2,7 @@
 //!
 //! The worker takes these replies strictly in order. After a gap it recovers its claims, as it does after a lost reply.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -21,7 +22,7 @@ const MAX_BUNCHING_MS: i64 = 50;
 
 impl Runner {
     /// Starts pushed tasks also while the scheduler waits for a reply.
-    pub(super) async fn follow_pushes(self: &Arc<Self>) -> ! {
+    pub(super) async fn follow_pushes(self: &Arc<Self>) -> Infallible {
         loop {
             self.has_pushes.notified().await;
             self.take_pushes(&mut self.state.lock());

@@ -1,5 +1,6 @@
 //! A consumer whose events go to the handler runtime: it brings the events, and answers each as its handler has ended.
 
+use std::convert::Infallible;
 use std::fmt::Display;
 use std::future::pending;
 use std::pin::pin;
@@ -133,7 +134,7 @@ impl Consumer {
     }
 
     /// Restarts the `ack_wait` of events for as long as their handlers run, and cancels those that an operator has taken away.
-    async fn keep_events(&self) -> ! {
+    async fn keep_events(&self) -> Infallible {
         loop {
             tokio::select! {
                 biased;
@@ -152,7 +153,7 @@ impl Consumer {
     }
 
     /// Competes for the limit, until closing begins.
-    async fn request_permits(&self) -> ! {
+    async fn request_permits(&self) -> Infallible {
         tokio::select! {
             biased;
             () = self.runtime.until(Condition::IsClosing) => self.member.withdraw(),

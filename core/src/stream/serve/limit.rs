@@ -1,6 +1,7 @@
 //! The limit of concurrency that consumers of several streams can share. `FairLimit` has its rules.
 
 use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -130,7 +131,7 @@ impl Member {
     }
 
     /// Requests permits whenever the sink has events, and gives back those that stay unused.
-    pub(super) async fn request_permits(&self, sink: &LogSink) -> ! {
+    pub(super) async fn request_permits(&self, sink: &LogSink) -> Infallible {
         let mut is_shared = self.limit.0.lock().is_shared.subscribe();
         set(&mut is_shared).await;
         let mut share = self.share.clone();

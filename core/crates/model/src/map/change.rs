@@ -84,9 +84,9 @@ impl Effect {
 
 /// The effects of one revision. Mostly there is one; it is stored inside the change, without memory of its own, so that it takes
 /// fewer cache misses to drop old changes from a long log.
-pub type Effects = SmallVec<Effect, 1>;
+pub type Effects = SmallVec<[Effect; 1]>;
 /// The changes of one step. Mostly there is one, too.
-pub type Changes = SmallVec<Change, 1>;
+pub type Changes = SmallVec<[Change; 1]>;
 
 /// What one revision did.
 #[derive(Clone, Debug, PartialEq, Eq)]

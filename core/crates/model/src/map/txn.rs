@@ -1,5 +1,7 @@
 //! Transactions: several conditions and operations that count as one write with one revision.
 
+use smallvec::smallvec;
+
 use super::change::{Effect, Effects};
 use super::entries::Entries;
 use super::op::{self, Condition, Context, Op, Outcome, Refusal};
@@ -110,12 +112,12 @@ pub fn eval(write: &Write, entries: &Entries, context: Context) -> Result<Decisi
     let one = |effects| Ok(Decision { effects, matched: true });
     match write {
         Write::One { key, op } => match op::eval(key, op, entries.get(key), context) {
-            Outcome::Applied(effect) => one([effect].into()),
+            Outcome::Applied(effect) => one(smallvec![effect]),
             Outcome::Unchanged => one(Effects::new()),
             Outcome::Refused(refusal) => Err(refusal),
         },
         Write::Clear | Write::Destroy if entries.is_empty() => one(Effects::new()),
-        Write::Clear | Write::Destroy => one([Effect::Clear].into()),
+        Write::Clear | Write::Destroy => one(smallvec![Effect::Clear]),
         Write::Txn(txn) => eval_txn(txn, entries, context),
         Write::ClearIf(key, when) => {
             let live = entries.get(key).filter(|entry| entry.alive(context.now));

@@ -10,6 +10,7 @@ use ponos_model::map::op::{Op, Refusal};
 use ponos_model::map::txn::Write;
 use ponos_model::map::value::{Position, Shape};
 use ponos_store::records;
+use smallvec::smallvec;
 
 use crate::args::Args;
 use crate::batcher::{BatchKind, Done};
@@ -196,7 +197,7 @@ fn sets_done(answer: &Value, requests: &[&Request]) -> Option<Result<Done<Writes
     let change = |(revision, request): (u64, &&Request)| {
         let (key, value) = codec::map::plain_set(request)?;
         let put = Effect::Put { key: key.clone(), value: value.clone(), shape: Shape::Plain, deadline: None };
-        Some(Change { revision, id: request.id, matched: true, effects: [put].into() })
+        Some(Change { revision, id: request.id, matched: true, effects: smallvec![put] })
     };
     let changes: Changes = (first..).zip(requests).map(change).collect::<Option<_>>()?;
     let applied = |change: &Change| {

@@ -10,7 +10,7 @@ use super::stored::StoredRecord;
 #[derive(Clone, Debug, Default)]
 pub struct Table {
     /// By hash, and then by key: two keys may have the same hash.
-    records: BTreeMap<u64, SmallVec<StoredRecord, 1>>,
+    records: BTreeMap<u64, SmallVec<[StoredRecord; 1]>>,
     len: usize,
 }
 

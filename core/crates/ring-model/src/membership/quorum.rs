@@ -33,7 +33,7 @@ impl Level {
 
 /// A set of a few peers, in the order in which they were added. Each request has several, so they need no allocation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Peers(SmallVec<PeerId, 4>);
+pub struct Peers(SmallVec<[PeerId; 4]>);
 
 impl Peers {
     /// Adds a peer. Whether it was new.
@@ -90,7 +90,7 @@ impl Set {
 /// The owners of a partition in each layout of a view. Nobody waits for those that are lost, so calls work during their hand-over.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Owners {
-    sets: SmallVec<Set, 2>,
+    sets: SmallVec<[Set; 2]>,
     /// All of them, each once, in order.
     all: Peers,
 }
@@ -105,7 +105,7 @@ impl Owners {
             left.0.retain(|owner| !view.lost().contains(owner));
             Set { left, all }
         };
-        let sets: SmallVec<Set, 2> = view.layouts().map(set).collect();
+        let sets: SmallVec<[Set; 2]> = view.layouts().map(set).collect();
         let mut all: Peers = sets.iter().flat_map(|set| set.left.iter().copied()).collect();
         all.0.sort_unstable();
         Self { sets, all }
@@ -150,7 +150,7 @@ impl Owners {
             let (delay, index) = rank(peer);
             (delay, std::cmp::Reverse(layouts(peer)), index, peer)
         };
-        let mut owners: SmallVec<_, 4> = self.all().map(ranked).collect();
+        let mut owners: SmallVec<[_; 4]> = self.all().map(ranked).collect();
         owners.sort_unstable();
         let mut few = Peers::default();
         for (.., owner) in owners {

@@ -1,5 +1,6 @@
 //! Connections that others have opened.
 
+use std::convert::Infallible;
 use std::error::Error as _;
 use std::future::{Ready, ready};
 use std::pin::Pin;
@@ -109,7 +110,10 @@ impl Exchange {
         }
     }
 
-    async fn route(self, call: http::Request<hyper::body::Incoming>) -> Result<http::Response<Body>, !> {
+    async fn route(
+        self,
+        call: http::Request<hyper::body::Incoming>,
+    ) -> Result<http::Response<Body>, Infallible> {
         Ok(match call.uri().path() {
             GREET => {
                 Grpc::new(ProstCodec::default()).max_decoding_message_size(SMALL).unary(self, call).await

@@ -359,7 +359,7 @@ async fn nothing_is_read_from_a_server_that_does_not_know_the_secret() {
         );
         let mut response = http::Response::new(body);
         *response.headers_mut() = headers.into_headers();
-        ready(Ok::<_, !>(response))
+        ready(Ok::<_, Infallible>(response))
     });
     let socket = TokioIo::new(listener.accept().await.unwrap().0);
     tokio::spawn(

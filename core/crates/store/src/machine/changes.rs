@@ -47,7 +47,7 @@ impl Map {
             }
             let mut oldest = None;
             tx.scan(self.tables[CHANGES], Range::default(), |key, message| {
-                oldest = Some((Key::from(key), message.len()));
+                oldest = Some((Key::from_slice(key), message.len()));
                 false
             });
             let Some((key, size)) = oldest else { return };

@@ -46,8 +46,8 @@ pub(super) type Map = catalog::Entry<Head>;
 
 /// The key of the row that has an entry.
 pub(super) fn row_key(key: &[u8]) -> Key {
-    let mut row = Key::from(&hash::stable(key).to_be_bytes());
-    row.extend(key);
+    let mut row = Key::from_slice(&hash::stable(key).to_be_bytes());
+    row.extend_from_slice(key);
     row
 }
 

@@ -80,9 +80,9 @@ impl<'a> Rows<'a> {
     }
 
     fn key(&self, rest: &[u8]) -> Key {
-        let mut key = Key::from(self.name.as_bytes());
+        let mut key = Key::from_slice(self.name.as_bytes());
         key.push(0);
-        key.extend(rest);
+        key.extend_from_slice(rest);
         key
     }
 

@@ -9,6 +9,7 @@ use ponos_model::map::txn::{self, Decision, Write};
 use ponos_model::map::value::{Entry, Key, Position, Shape};
 use ponos_model::op_id::OpId;
 use ponos_model::policy::{DEFAULT_LOG_LEN, Policy};
+use smallvec::smallvec;
 
 use super::catalog;
 use super::command::MapLimits;
@@ -122,7 +123,7 @@ fn decide(
     let certain = |effects| Ok(Decision { effects, matched: true });
     Ok(match write {
         Write::One { key, op } => match decide_op(tx, map, key, op, context)? {
-            Outcome::Applied(effect) => certain([effect].into()),
+            Outcome::Applied(effect) => certain(smallvec![effect]),
             Outcome::Unchanged => certain(Effects::new()),
             Outcome::Refused(refusal) => Err(refusal),
         },
@@ -176,7 +177,7 @@ fn next_change(map: &mut Map, now: u64, id: OpId, Decision { effects, matched }:
     map.head.writer = id.writer;
     map.head.seq = id.seq;
     let change = Change { revision: map.head.revision, id, matched, effects };
-    Batch { generation: map.head.generation, at: now, changes: [change].into() }
+    Batch { generation: map.head.generation, at: now, changes: smallvec![change] }
 }
 
 /// Begins a generation, because the store may have lost changes: see [`ponos_model::map::bridge`].
@@ -186,7 +187,7 @@ fn bridge(map: &mut Map, now: u64) -> Batch {
     map.head.revision += (map.head.generation - before) * SKIPPED;
     let change =
         Change { revision: map.head.revision, id: map.last_id(), matched: true, effects: Effects::new() };
-    Batch { generation: map.head.generation, at: before, changes: [change].into() }
+    Batch { generation: map.head.generation, at: before, changes: smallvec![change] }
 }
 
 /// Removes a map, whatever its codec. Copies learn of it as of a clear.
@@ -200,7 +201,7 @@ fn destroy(tx: &mut Transaction<'_>, object: &Object, request: &Request) -> Verd
     if map.head.keys == 0 {
         return unchanged;
     }
-    let clear = Decision { effects: [Effect::Clear].into(), matched: true };
+    let clear = Decision { effects: smallvec![Effect::Clear], matched: true };
     let batch = next_change(&mut map, tx.now, request.id, clear);
     tx.announce(object, Event::Changed(batch));
     Verdict::Applied { position: map.position(), matched: true }

@@ -8,6 +8,7 @@
 //! Bytes are read and dealt with under one lock, so it does not matter who does it.
 
 use std::collections::VecDeque;
+use std::convert::Infallible;
 use std::io::{ErrorKind, Result};
 use std::pin::{Pin, pin};
 use std::sync::Arc;
@@ -247,7 +248,7 @@ impl Mux {
         }
     }
 
-    async fn limit_parking(&self) -> ! {
+    async fn limit_parking(&self) -> Infallible {
         loop {
             self.has_parked.notified().await;
             while self.outbox.lock().goes_on_parking() {
@@ -331,7 +332,7 @@ impl Mux {
     }
 
     /// Writes what callers could not.
-    async fn write(&self) -> ! {
+    async fn write(&self) -> Infallible {
         loop {
             self.writable.notified().await;
             if std::future::poll_fn(|context| self.outbox.lock().drain(context)).await.is_err() {

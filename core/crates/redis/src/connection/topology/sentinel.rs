@@ -141,7 +141,7 @@ impl Watcher {
         }
     }
 
-    async fn follow(self: &Arc<Self>, sentinel: &Endpoint) -> Result<!> {
+    async fn follow(self: &Arc<Self>, sentinel: &Endpoint) -> Result<std::convert::Infallible> {
         let announced = Arc::new(Notify::new());
         let deadline = time::now() + self.servers.connector.url.connect_timeout;
         let session =
@@ -155,7 +155,12 @@ impl Watcher {
         ended
     }
 
-    async fn poll(self: &Arc<Self>, session: &Session, id: &str, announced: &Notify) -> Result<!> {
+    async fn poll(
+        self: &Arc<Self>,
+        session: &Session,
+        id: &str,
+        announced: &Notify,
+    ) -> Result<std::convert::Infallible> {
         let sentinel = &session.endpoint;
         let mut was_replacing = false;
         let mut next_search = time::now();

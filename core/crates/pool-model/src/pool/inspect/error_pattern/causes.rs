@@ -4,7 +4,8 @@
 const CAUSE_STARTS: [&str; 2] = ["caused by ", "Caused by: "];
 
 /// The same in Node, which indents it. It has no brackets if the program has assigned it.
-const NODE_CAUSE_STARTS: [&str; 2] = ["[cause]: ", "cause: "];
+/// The cause of a `SuppressedError` is the error of the block, not that of its `using`.
+const NODE_CAUSE_STARTS: [&str; 3] = ["[cause]: ", "cause: ", "[suppressed]: "];
 
 /// The line before the members of Node's `AggregateError`.
 const NODE_MEMBERS_START: &str = "[errors]: [";
@@ -42,7 +43,7 @@ fn cause_in<'a>(line: &'a str, previous: &str) -> Option<&'a str> {
     if previous.trim() == NODE_MEMBERS_START {
         return Some(line.trim_start());
     }
-    let starts = if line.starts_with(' ') { NODE_CAUSE_STARTS } else { CAUSE_STARTS };
+    let starts: &[&str] = if line.starts_with(' ') { &NODE_CAUSE_STARTS } else { &CAUSE_STARTS };
     let cause = starts.iter().find_map(|start| line.trim_start_matches(' ').strip_prefix(start))?;
     (!["undefined", "null"].contains(&cause.trim_end_matches(','))).then_some(cause)
 }

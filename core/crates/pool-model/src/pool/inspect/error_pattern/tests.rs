@@ -52,6 +52,8 @@ const ERRORS: [&str; 30] = [
      Error: connect ECONNREFUSED ::1:80\n          at y\n    ]\n  }\n}",
     "TypeError: fetch failed\n    at send (/app/a.js:1:2) {\n  [cause]: AggregateError: \n      at x {\n    [errors]: [\n      \
      Error: connect ETIMEDOUT 10.0.0.1:80\n          at y\n    ]\n  }\n}",
+    "SuppressedError: An error was suppressed during disposal\n    at a {\n  [error]: Error: closed\n  [suppressed]: TypeError: no card\n}",
+    "SuppressedError: An error was suppressed during disposal\n    at a {\n  [error]: Error: closed\n  [suppressed]: RangeError: too much\n}",
     "Get \"https://{host}/{user}\": dial tcp: lookup {host} on 10.0.0.2:53: no such host",
     "open {path}: no such file or directory",
     "open {path}: permission denied",
