@@ -116,8 +116,10 @@ impl Kept {
 #[must_use]
 pub fn ticket(Ticket { membership, consumer, place: (partition, seq) }: Ticket) -> [u8; TICKET] {
     let mut bytes = [0; TICKET];
-    for (room, number) in bytes.chunks_exact_mut(8).zip([membership, consumer, seq, partition.into()]) {
-        room.copy_from_slice(&number.to_le_bytes());
+    for (room, number) in
+        bytes.as_chunks_mut().0.iter_mut().zip([membership, consumer, seq, partition.into()])
+    {
+        *room = u64::to_le_bytes(number);
     }
     bytes
 }

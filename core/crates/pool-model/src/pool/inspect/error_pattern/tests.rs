@@ -27,7 +27,7 @@ const PATHS: [&str; 4] =
     ["/srv/covers/emma.png", "/tmp/my own list.csv", "media/a.PDF", r"C:\Users\ann\b.txt"];
 
 /// One error for each cause.
-const ERRORS: [&str; 30] = [
+const ERRORS: [&str; 32] = [
     "ConnectionError: Cannot connect to host {host}:443 ssl:default [Connection refused]",
     "FileNotFoundError: [Errno 2] No such file or directory: '{path}'\n  File \"a.py\", line 1, in run\n    open(it)",
     "PermissionError: [Errno 13] Permission denied: '{path}'",
