@@ -24,8 +24,10 @@ def test_pipelined_commands_keep_their_order_for_each_key(sidecar):
 def test_a_changed_time_to_live_ends_the_key_or_saves_it(ring, sidecar):
     client = sidecar.connect()
     client.script("MULTI; SET saved 1 PX 50; PERSIST saved; EXEC; SET ends 1; PEXPIRE ends 100")
-    until(lambda: client.call("GET", "ends") is None, "the expiry")
-    assert ring[1].connect().script("KEYS *; TTL saved") == [[b"saved"], -1]
+    # Each peer has its own reading of the ring's time, so the key need not end on both in the same millisecond.
+    other = ring[1].connect()
+    until(lambda: client.call("GET", "ends") is None and other.call("GET", "ends") is None, "the expiry")
+    assert other.script("KEYS *; TTL saved") == [[b"saved"], -1]
     far = 2**63 - 1
     assert client.script(f"PEXPIREAT saved {far}; INCR saved; PEXPIRETIME saved") == [1, 2, far]
 
