@@ -155,7 +155,13 @@ async def long_stream(client: ponos.Client, events: int) -> ponos.Stream[bytes]:
 
 async def first_of_a_merge(client: ponos.Client) -> Awaitable[object]:
     stream = await long_stream(client, EVENTS)
-    return anext(await ponos.merge([stream, stream], from_="first", max_wait=0))
+    merged = await ponos.merge([stream, stream], from_="first", max_wait=0)
+
+    async def first() -> object:
+        # With the reader, because freeing what it has fetched is no part of the call.
+        return await anext(merged), merged
+
+    return first()
 
 
 async def first_of_a_filtered_merge(client: ponos.Client) -> Awaitable[object]:
@@ -199,7 +205,7 @@ async def assert_off_the_loop(call: Awaitable[object]) -> None:
     gc.collect()
     process_began = time.process_time()
     loop_began = time.thread_time()
-    await call
+    _kept = await call
     on_loop = time.thread_time() - loop_began
     assert on_loop < (time.process_time() - process_began) / 4
 
