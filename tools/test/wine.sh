@@ -39,6 +39,7 @@ install_python() {
     .venv/bin/pip install --quiet --disable-pip-version-check --platform win_amd64 --python-version "$python_version" \
         --ignore-requires-python --only-binary :all: --no-compile --target "$place/python/site" "$packages"/*.whl fastapi uvicorn pytest colorama
     echo "Z:$place/python/site" >"$runtimes/Lib/site-packages/ponos.pth"
+    cp tests/system/windows/wine/sitecustomize.py "$runtimes/Lib/site-packages"
     launcher python/bin/python env --unset PYTHONDONTWRITEBYTECODE "$loaders/wine64" "$runtimes/python.exe"
     for module in ponos uvicorn pytest; do launcher "python/bin/$module" "$place/python/bin/python" -m "$module"; done
 }

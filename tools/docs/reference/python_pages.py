@@ -76,5 +76,9 @@ def main(folder: Path) -> None:
 
 if __name__ == "__main__":
     with warnings.catch_warnings(record=True) as caught:
+        # Django's classes are generic only for type checkers, so pdoc shows those annotations as they are written.
+        warnings.filterwarnings(
+            "ignore", r"Error parsing type annotation .* for ponos\.django\..*not subscriptable"
+        )
         main(Path(sys.argv[1]))
     sys.exit("\n".join(str(each.message) for each in caught) or None)

@@ -1,0 +1,10 @@
+"""Stands in for the names of Python 3.15 that the package uses, in the Python 3.14 of tools/test/wine.sh. No test there has such a value."""
+
+import builtins
+import types
+import typing
+
+builtins.frozendict = type("frozendict", (), {})
+builtins.sentinel = type("sentinel", (), {})
+types.LazyImportType = type("LazyImportType", (), {})
+typing.NoExtraItems = object()
