@@ -91,9 +91,10 @@ reference_go() {
 reference_kotlin() {
     needs_package kotlin
     # Dokka's own failOnWarning would also count `toString`, and the members that the compiler adds to each enum.
+    # Maven warns of a mirror that has no list of prefixes, unless it does not ask for one.
     MAVEN_OPTS="@$PWD/tools/packaging/short-lived.jvm ${MAVEN_OPTS:-}" \
         quietly '\[WARNING\]' 'Undocumented: .*/(toString|values|valueOf|entries)/#' \
-        mvn --batch-mode --no-transfer-progress -Dmaven.repo.local="$PWD/target/maven" \
+        mvn --batch-mode --no-transfer-progress -Daether.remoteRepositoryFilter.prefixes=false -Dmaven.repo.local="$PWD/target/maven" \
         --file "$settings/pom.xml" -Dponos.version="$version" -Dreference.output="$1" dokka:dokka
 }
 

@@ -29,7 +29,6 @@
         <version>2.2.0</version>
         <configuration>
           <moduleName>Ponos</moduleName>
-          <moduleVersion>${ponos.version}</moduleVersion>
           <outputDir>${reference.output}</outputDir>
           <sourceDirectories>
             <dir>${project.basedir}/../../../bindings-kotlin/src/main</dir>
