@@ -4,7 +4,9 @@ import builtins
 import types
 import typing
 
+import typing_extensions
+
 builtins.frozendict = type("frozendict", (), {})
-builtins.sentinel = type("sentinel", (), {})
+builtins.sentinel = typing_extensions.sentinel
 types.LazyImportType = type("LazyImportType", (), {})
-typing.NoExtraItems = object()
+typing.NoExtraItems = typing_extensions.NoExtraItems
