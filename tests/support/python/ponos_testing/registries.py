@@ -38,7 +38,9 @@ def certificate(folder: Path, name: str, authority: str = "ca", field: str = "O"
     ca, cert, key = folder / f"{authority}.pem", folder / f"{name}.pem", folder / f"{name}.key"
     new = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"]
     if not ca.exists():
-        run(*new, "-keyout", ca.with_suffix(".key"), "-out", ca, "-subj", f"/CN={authority}")
+        # Python refuses an authority that does not state the use of its key.
+        usage = ["-addext", "keyUsage=critical,keyCertSign,cRLSign,digitalSignature"]
+        run(*new, "-keyout", ca.with_suffix(".key"), "-out", ca, "-subj", f"/CN={authority}", *usage)
     leaf = [
         "-addext",
         "subjectAltName=IP:127.0.0.1",
