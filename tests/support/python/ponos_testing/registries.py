@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import socket
 import ssl
 import urllib.request
 from collections.abc import Callable
@@ -15,6 +16,7 @@ from .ports import free_port
 from .processes import run
 from .programs import find_program
 from .server import Server
+from .waiting import until
 
 if TYPE_CHECKING:
     from typing import Self
@@ -119,7 +121,14 @@ class ZooKeeper(Registry):
         main = "org.apache.zookeeper.server.ZooKeeperServerMain"
         super().__init__(folder, port, ["java", "-Xmx128m", "-cp", installed("zookeeper/*"), main, "zoo.cfg"])
 
+    def is_serving(self) -> bool:
+        """It opens its port before that. Unlike a peer, its shell does not try again."""
+        with socket.create_connection(("127.0.0.1", self.port)) as connection:
+            connection.sendall(b"srvr")
+            return b"Mode: " in connection.makefile("rb").read()
+
     def control(self, *commands: str) -> None:
+        until(self.is_serving, "ZooKeeper serves")
         shell = ["java", "-cp", installed("zookeeper/*"), "org.apache.zookeeper.ZooKeeperMain"]
         for command in commands:
             run(*shell, "-server", f"127.0.0.1:{self.port}", *command.split())
