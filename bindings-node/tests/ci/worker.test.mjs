@@ -48,9 +48,10 @@ test("a worker opens, writes, watches, and exits by itself when nothing waits", 
     await watcher.next();
     parentPort.postMessage(map.get("from"));`;
   const thread = worker(script);
-  const [got] = await once(thread, "message");
+  // Both are awaited at once: a busy parent gets the last message and the exit in one turn of its loop.
+  const [[got], code] = await Promise.all([once(thread, "message"), finished(thread)]);
   assert.equal(got, "worker");
-  assert.equal(await finished(thread), 0);
+  assert.equal(code, 0);
 });
 
 test("threads share what is in memory, each with its own copy of a map", async () => {
