@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use ponos::stream::{Item, ReaderOptions, Start};
 use ponos::{ClientStatus, ErrorKind, Ponos, Result, SetOptions};
-use ponos_test_support::{HANG_TIMEOUT, RedisServer, SqliteFile, soon, until};
+use ponos_test_support::{HANG_TIMEOUT, RedisServer, SqliteFile, ran_in_own_process, soon, until};
 use rusqlite::OptionalExtension;
 
 /// Runs SQL on the file beside its clients, and returns the number that it selects, if any.
@@ -128,6 +128,10 @@ async fn restore(
 
 #[tokio::test]
 async fn a_restored_file_begins_new_generations() -> Result<()> {
+    // A program that another test starts shares the locks of the file until its `exec`. The closed file would seem to be in use.
+    if ran_in_own_process() {
+        return Ok(());
+    }
     for (is_backup, keeps_lock_file) in [(true, true), (false, true), (false, false)] {
         let file = SqliteFile::new();
         let saved = file.folder().join("saved.db");
@@ -228,6 +232,10 @@ async fn no_file_is_used_with_the_log_of_another_or_under_two_names() -> Result<
 
 #[tokio::test]
 async fn a_restart_of_the_machine_begins_a_generation_only_after_unflushed_writes() -> Result<()> {
+    // No lock survives a restart, but one would survive here in a program that another test is starting.
+    if ran_in_own_process() {
+        return Ok(());
+    }
     for (parameters, begins) in [("", false), ("?sync=normal", true)] {
         let file = SqliteFile::new();
         let mut generations = Vec::new();
