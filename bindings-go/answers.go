@@ -103,6 +103,9 @@ func dispatch(batch []byte) {
 	for a := (answer{batch}); len(a.rest) > 0; {
 		c := cgo.Handle(a.rawU64()).Value().(*call)
 		c.answer = answer{append(c.room[:0], a.take(int(a.rawU64()))...)}
+		if c.order != nil {
+			c.order.enter()
+		}
 		// One signal, and nothing after it: from then on the call may be another's.
 		if c.then != nil {
 			go c.then()

@@ -39,6 +39,7 @@ type call struct {
 	done   chan struct{} // of capacity 1, so that delivering never waits; nil if it was only used in bubbles
 	come   atomic.Bool   // the signal if there is no done
 	then   func()        // if no goroutine waits: started when the answer is there
+	order  *handOver     // if it returns in order
 	args   *packed
 	answer answer
 	room   [256]byte // for the answer, if it fits
@@ -83,7 +84,7 @@ func idleCall() *call {
 
 func (c *call) put() {
 	buffers.Put(c.args)
-	c.args, c.answer = nil, answer{}
+	c.order, c.args, c.answer = nil, nil, answer{}
 	idle.Lock()
 	idle.calls = append(idle.calls, c)
 	idle.Unlock()
@@ -105,6 +106,7 @@ func do[T any](ctx context.Context, on *handle, op string, read func(*answer) T,
 	c := takeCall()
 	defer c.put()
 	*c.args = (*c.args)[:0].add(args...)
+	c.order, _ = ctx.(*handOver)
 	c.run(ctx, on, op)
 	if c.answer.byte() == 0 {
 		return read(&c.answer), nil
@@ -142,7 +144,7 @@ func local[T any](on *handle, op string, read func(*answer) T, args ...any) T {
 
 // run gets the packed answer. What waits is delivered at once if the context is done.
 func (c *call) run(ctx context.Context, on *handle, op string) {
-	reply := c.submit(on, op, ctx.Done() != nil)
+	reply := c.submitInOrder(on, op, ctx.Done() != nil)
 	canceled := false
 	if reply.held != 0 {
 		defer func() { freeCall(reply.held, canceled) }()
@@ -153,6 +155,20 @@ func (c *call) run(ctx context.Context, on *handle, op string) {
 	case bool(reply.waits):
 		canceled = c.wait(ctx, func() { cancelCall(reply.held) })
 	}
+}
+
+// submitInOrder is submit. A call of a job that has its answer at once enters the queue of that job.
+func (c *call) submitInOrder(on *handle, op string, cancelable bool) C.PonosReply {
+	if c.order == nil {
+		return c.submit(on, op, cancelable)
+	}
+	c.order.queue.submitting.Lock()
+	defer c.order.queue.submitting.Unlock()
+	reply := c.submit(on, op, cancelable)
+	if !reply.waits {
+		c.order.enter()
+	}
+	return reply
 }
 
 // submit begins a call. If it need not wait, it has its answer.

@@ -3076,7 +3076,9 @@ func (j *Job[T]) StopReason() StopReason {
 // Errors: [ErrFenced] if another worker has the task by now: stop; [ErrClosed], [ErrTimeout], [ErrUnavailable].
 // Cost: one round trip.
 func (j *Job[T]) Results(ctx context.Context) ([]*T, error) {
-	replies, err := do(ctx, j.handle, "job.results", all(readReply))
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	replies, err := do(ordered, j.handle, "job.results", all(readReply))
 	if err != nil {
 		return nil, err
 	}
@@ -3096,7 +3098,9 @@ func (j *Job[T]) Results(ctx context.Context) ([]*T, error) {
 // [ErrTimeout], [ErrUnavailable].
 // Cost: one round trip, which concurrent calls share.
 func (j *Job[T]) Progress(ctx context.Context, text string) error {
-	return tell(ctx, j.handle, "job.progress", text)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return tell(ordered, j.handle, "job.progress", text)
 }
 
 // ReportReady reports that a resident has started well, which WaitReady of its task waits for. One that calls Receive
@@ -3105,7 +3109,9 @@ func (j *Job[T]) Progress(ctx context.Context, text string) error {
 // Errors: [ErrInvalid] for a task that is no resident; [ErrFenced] if another worker has it by now: stop.
 // Cost: one round trip, which concurrent calls share.
 func (j *Job[T]) ReportReady(ctx context.Context) error {
-	return tell(ctx, j.handle, "job.report_ready")
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return tell(ordered, j.handle, "job.report_ready")
 }
 
 // Log adds a line to the log of the task, which Logs of the task and its page in the dashboard show. A line is cut
@@ -3115,7 +3121,9 @@ func (j *Job[T]) ReportReady(ctx context.Context) error {
 // Consistency: the line is sent at once, and is stored before the task ends. A crash loses at most the last line.
 // Cost: one write; the call waits only for earlier lines.
 func (j *Job[T]) Log(ctx context.Context, text string) error {
-	return tell(ctx, j.handle, "job.log", text)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return tell(ordered, j.handle, "job.log", text)
 }
 
 // Enqueue adds a child task to the same pool, unless another worker has this task by now, and returns its id. It has
@@ -3175,7 +3183,9 @@ func (j *Job[T]) Enqueue(ctx context.Context, kind string, payload T, options ..
 		if err != nil {
 			return "", err
 		}
-		return do(ctx, j.handle, "job.enqueue", (*answer).text, kind, encoded, named(options))
+		ordered := j.handle.inOrder(ctx)
+		defer ordered.end()
+		return do(ordered, j.handle, "job.enqueue", (*answer).text, kind, encoded, named(options))
 	}
 	return addThrough(ctx, j.middleware(), EnqueueRequest[T]{kind, []T{payload}, options}, add)
 }
@@ -3191,7 +3201,9 @@ func (j *Job[T]) Remember(ctx context.Context, name string, result T) error {
 	if err != nil {
 		return err
 	}
-	return tell(ctx, j.handle, "job.remember", name, originOf(ctx), encoded)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return tell(ordered, j.handle, "job.remember", name, originOf(ctx), encoded)
 }
 
 // Receive waits for the next message to a resident, and returns whether there is one. If not, the resident ends here,
@@ -3205,7 +3217,9 @@ func (j *Job[T]) Remember(ctx context.Context, name string, result T) error {
 // now: that one gets the messages.
 // Cost: one round trip, which concurrent calls share.
 func (j *Job[T]) Receive(ctx context.Context) (bool, error) {
-	return do(ctx, j.handle, "job.receive", (*answer).flag)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return do(ordered, j.handle, "job.receive", (*answer).flag)
 }
 
 // DoneWith ends the task with this result, together with a step on maps and streams: all is stored, or nothing. What
@@ -3223,7 +3237,9 @@ func (j *Job[T]) DoneWith(ctx context.Context, result T, step *Step) error {
 	if err != nil {
 		return err
 	}
-	return step.tell(ctx, j.handle, "job.done_with", encoded)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return step.tell(ordered, j.handle, "job.done_with", encoded)
 }
 
 // AckWith ends the messages that the resident has received so far, together with a step on maps and streams: the kept
@@ -3231,7 +3247,9 @@ func (j *Job[T]) DoneWith(ctx context.Context, result T, step *Step) error {
 //
 // Errors: as DoneWith. After an error, Receive returns the messages again.
 func (j *Job[T]) AckWith(ctx context.Context, step *Step) error {
-	return step.tell(ctx, j.handle, "job.ack_with")
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return step.tell(ordered, j.handle, "job.ack_with")
 }
 
 // Message returns the payload of the last message to the resident.
@@ -3305,7 +3323,9 @@ func (j *Job[T]) LeaveOpen(within time.Duration) string {
 // its handler is stopped, it holds no worker, and afterwards the handler is called again from its top.
 // Cost: one round trip; none if it is stored.
 func (j *Job[T]) Sleep(ctx context.Context, name string, time time.Duration) error {
-	return waitUntil(ctx, j.handle, "job.sleep", name, originOf(ctx), time)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.endOutcome()
+	return waitUntil(ordered, j.handle, "job.sleep", name, originOf(ctx), time)
 }
 
 // Wait waits for the Signal of this name and returns its value; nothing if the timeout is over first. The signal may
@@ -3313,7 +3333,9 @@ func (j *Job[T]) Sleep(ctx context.Context, name string, time time.Duration) err
 // Consistency: all runs get the same outcome.
 // Cost: one round trip, and one more for a time-out.
 func (j *Job[T]) Wait(ctx context.Context, name string, options SignalOptions) (T, bool, error) {
-	reply, err := waitFor(ctx, j.handle, "job.wait", readReply, name, originOf(ctx), options.record())
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.endOutcome()
+	reply, err := waitFor(ordered, j.handle, "job.wait", readReply, name, originOf(ctx), options.record())
 	if err != nil || reply == nil {
 		return *new(T), false, err
 	}
@@ -3327,7 +3349,9 @@ func (j *Job[T]) Wait(ctx context.Context, name string, options SignalOptions) (
 // Consistency: all runs get the same name.
 // Cost: three round trips; none if it is stored.
 func (j *Job[T]) First(ctx context.Context, name string, among []string, options SignalOptions) (string, error) {
-	return waitFor(ctx, j.handle, "job.first", (*answer).text, name, originOf(ctx), listed(among), options.record())
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.endOutcome()
+	return waitFor(ordered, j.handle, "job.first", (*answer).text, name, originOf(ctx), listed(among), options.record())
 }
 
 // Start adds a child task, once for all runs, and returns its id. It has the tenant, the priority and the headers of
@@ -3387,7 +3411,9 @@ func (j *Job[T]) Start(ctx context.Context, name string, kind string, payload T,
 		if err != nil {
 			return "", err
 		}
-		return do(ctx, j.handle, "job.start", (*answer).text, name, originOf(ctx), kind, encoded, named(options))
+		ordered := j.handle.inOrder(ctx)
+		defer ordered.end()
+		return do(ordered, j.handle, "job.start", (*answer).text, name, originOf(ctx), kind, encoded, named(options))
 	}
 	return addThrough(ctx, j.middleware(), EnqueueRequest[T]{kind, []T{payload}, options}, add)
 }
@@ -3398,7 +3424,9 @@ func (j *Job[T]) Start(ctx context.Context, name string, kind string, payload T,
 // Errors: [ErrConflict] if a condition of the step does not hold: each run gets that.
 // Cost: one round trip; none if it is stored.
 func (j *Job[T]) OnceWith(ctx context.Context, name string, step *Step) error {
-	return step.tell(ctx, j.handle, "job.once_with", name, originOf(ctx))
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return step.tell(ordered, j.handle, "job.once_with", name, originOf(ctx))
 }
 
 // TokenOf returns a text that is the same for this name in all runs of this task, and for no other. Give it to another
@@ -3426,7 +3454,9 @@ func (j *Job[T]) Again(payload T) error {
 // Consistency: it is stored before the next checkpoint, and before the task ends.
 // Cost: it does not wait. The chunks of 100 ms share one write.
 func (j *Job[T]) Output(ctx context.Context, text string) error {
-	return tell(ctx, j.handle, "job.output", originOf(ctx), text)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return tell(ordered, j.handle, "job.output", originOf(ctx), text)
 }
 
 // Publish stores a value under a name, in the place of the last one. Published of the task reads it in any program, for
@@ -3439,7 +3469,9 @@ func (j *Job[T]) Publish(ctx context.Context, name string, value T) error {
 	if err != nil {
 		return err
 	}
-	return tell(ctx, j.handle, "job.publish", name, originOf(ctx), encoded)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return tell(ordered, j.handle, "job.publish", name, originOf(ctx), encoded)
 }
 
 // Spend takes an estimate from a budget of the pool, and returns a receipt for Settle. Call it just before the request
@@ -3452,7 +3484,9 @@ func (j *Job[T]) Publish(ctx context.Context, name string, value T) error {
 // Consistency: each call counts once, and a replay does not count. An estimate that is never settled stays spent.
 // Cost: one round trip, which concurrent calls share.
 func (j *Job[T]) Spend(ctx context.Context, budget string, estimate int) (string, error) {
-	return do(ctx, j.handle, "job.spend", (*answer).text, originOf(ctx), budget, estimate)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return do(ordered, j.handle, "job.spend", (*answer).text, originOf(ctx), budget, estimate)
 }
 
 // Settle replaces the estimate of a Spend with its true cost. What that frees goes to the tasks that wait.
@@ -3462,7 +3496,9 @@ func (j *Job[T]) Spend(ctx context.Context, budget string, estimate int) (string
 // died in between. If the engine cannot be reached, the estimate stays, with a warning.
 // Cost: one round trip, which concurrent calls share.
 func (j *Job[T]) Settle(ctx context.Context, receipt string, cost int) error {
-	return tell(ctx, j.handle, "job.settle", receipt, cost)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return tell(ordered, j.handle, "job.settle", receipt, cost)
 }
 
 // HoldKind keeps all tasks of its kind queued for this time, as the header "Retry-After" asks. The call does not
@@ -3472,12 +3508,16 @@ func (j *Job[T]) Settle(ctx context.Context, receipt string, cost int) error {
 // Errors: [ErrInvalid] for a resident, or for over 366 days.
 // Cost: one round trip.
 func (j *Job[T]) HoldKind(ctx context.Context, time time.Duration) error {
-	return tell(ctx, j.handle, "job.hold_kind", originOf(ctx), time)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return tell(ordered, j.handle, "job.hold_kind", originOf(ctx), time)
 }
 
 // HoldTenant keeps all tasks of its tenant queued for this time, as HoldKind does.
 func (j *Job[T]) HoldTenant(ctx context.Context, time time.Duration) error {
-	return tell(ctx, j.handle, "job.hold_tenant", originOf(ctx), time)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return tell(ordered, j.handle, "job.hold_tenant", originOf(ctx), time)
 }
 
 // NextMessage waits for the next message in the mailbox of this name, and returns it; nothing if the timeout is over
@@ -3487,7 +3527,9 @@ func (j *Job[T]) HoldTenant(ctx context.Context, time time.Duration) error {
 // Consistency: all runs get the same messages and time-outs.
 // Cost: a checkpoint, and another for a timeout.
 func (j *Job[T]) NextMessage(ctx context.Context, name string, options SignalOptions) (T, bool, error) {
-	reply, err := waitFor(ctx, j.handle, "job.next_message", readReply, name, originOf(ctx), options.record())
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.endOutcome()
+	reply, err := waitFor(ordered, j.handle, "job.next_message", readReply, name, originOf(ctx), options.record())
 	if err != nil || reply == nil {
 		return *new(T), false, err
 	}
@@ -3502,7 +3544,9 @@ func (j *Job[T]) NextMessage(ctx context.Context, name string, options SignalOpt
 // Errors: [ErrInvalid] if another call has this name; as Sleep.
 // Cost: one round trip; none if it is stored.
 func (j *Job[T]) IsNew(ctx context.Context, name string) (bool, error) {
-	return do(ctx, j.handle, "job.is_new", (*answer).flag, name)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return do(ordered, j.handle, "job.is_new", (*answer).flag, name)
 }
 
 // AssumeNew takes the place of IsNew once the old way is removed from the code. Keep it while tasks that have called
@@ -3511,7 +3555,9 @@ func (j *Job[T]) IsNew(ctx context.Context, name string) (bool, error) {
 // Errors: as IsNew.
 // Cost: one round trip; none if it is stored.
 func (j *Job[T]) AssumeNew(ctx context.Context, name string) error {
-	return tell(ctx, j.handle, "job.assume_new", name)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return tell(ordered, j.handle, "job.assume_new", name)
 }
 
 // Now returns the time at which the first run got here, by the engine's clock.
@@ -3519,7 +3565,9 @@ func (j *Job[T]) AssumeNew(ctx context.Context, name string) error {
 // Errors: as Sleep.
 // Cost: one round trip; none if it is stored.
 func (j *Job[T]) Now(ctx context.Context, name string) (time.Time, error) {
-	return do(ctx, j.handle, "job.now", (*answer).time, name)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return do(ordered, j.handle, "job.now", (*answer).time, name)
 }
 
 // Uuid returns a UUID that is the same in all runs. It follows from TokenOf, so it is no secret.
@@ -3527,7 +3575,9 @@ func (j *Job[T]) Now(ctx context.Context, name string) (time.Time, error) {
 // Errors: as Sleep.
 // Cost: one round trip; none if it is stored.
 func (j *Job[T]) Uuid(ctx context.Context, name string) (string, error) {
-	return do(ctx, j.handle, "job.uuid", (*answer).text, name)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return do(ordered, j.handle, "job.uuid", (*answer).text, name)
 }
 
 // DeadLetter returns the dead letter for which OnDead has added this task, as it was at its death.
@@ -3535,7 +3585,9 @@ func (j *Job[T]) Uuid(ctx context.Context, name string) (string, error) {
 // Errors: [ErrInvalid] for any other task; [ErrFenced] if this run is over.
 // Cost: two round trips.
 func (j *Job[T]) DeadLetter(ctx context.Context) (TaskInfo, error) {
-	return do(ctx, j.handle, "job.dead_letter", readTaskInfo)
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.end()
+	return do(ordered, j.handle, "job.dead_letter", readTaskInfo)
 }
 
 // AnswerTo answers the last message of this mailbox, if its sender has asked. Otherwise it does nothing.

@@ -51,7 +51,9 @@ func (j *Job[T]) JoinWithin(ctx context.Context, name string, wait SignalOptions
 }
 
 func (j *Job[T]) join(ctx context.Context, op, name string, wait SignalOptions) (T, error) {
-	reply, err := waitFor(ctx, j.handle, op, readReply, name, originOf(ctx), wait.record())
+	ordered := j.handle.inOrder(ctx)
+	defer ordered.endOutcome()
+	reply, err := waitFor(ordered, j.handle, op, readReply, name, originOf(ctx), wait.record())
 	if err != nil || reply == nil {
 		return *new(T), err
 	}

@@ -57,9 +57,7 @@ type OnceOptions struct {
 // Errors: [ErrTimeout] in place of an error that run returns after that deadline; [ErrInvalid] for a policy without
 // Retries; otherwise as [Once] and [OnceRetried].
 func OnceWithin[R, T any](ctx context.Context, job *Job[T], name string, options OnceOptions, run func(context.Context) (R, error)) (R, error) {
-	result, err := onceCall[R]{Job[R]{codedAs[R](job.coded)}, name, run, options}.result(ctx)
-	job.handle.noteError(name, err)
-	return result, err
+	return onceCall[R]{Job[R]{codedAs[R](job.coded)}, name, run, options}.result(ctx)
 }
 
 // onceCall is a call of [OnceWithin].
@@ -70,19 +68,28 @@ type onceCall[R any] struct {
 	OnceOptions
 }
 
-func (o onceCall[R]) result(ctx context.Context) (R, error) {
+func (o onceCall[R]) result(ctx context.Context) (_ R, err error) {
+	// The outcome is the answer to the beginning of a try, or to its end. Neither holds up other calls if the step goes on.
+	beginning := o.job.handle.inOrder(ctx)
+	defer beginning.endOutcome()
+	// Work that is done is stored even if its caller has lost interest.
+	storing := o.job.handle.inOrder(context.Background())
+	defer storing.endOutcome()
+	defer func() { o.job.handle.noteError(o.name, err) }()
 	if err := o.setPolicy(); err != nil {
 		return *new(R), err
 	}
 	for isStored := false; !isStored; {
-		tryName, err := o.begin(ctx)
+		storing.end()
+		tryName, err := o.begin(beginning)
 		if err != nil {
 			return *new(R), err
 		}
 		if tryName == "" {
 			break
 		}
-		if isStored, err = o.try(context.WithValue(ctx, tryKey{}, tryName)); err != nil {
+		beginning.end()
+		if isStored, err = o.try(context.WithValue(ctx, tryKey{}, tryName), storing); err != nil {
 			return *new(R), err
 		}
 	}
@@ -159,7 +166,7 @@ func (o onceCall[R]) observed(ctx context.Context) (result R, err error) {
 }
 
 // try calls the function, and tells the core exactly once how it has ended: until then the task cannot be suspended.
-func (o onceCall[R]) try(ctx context.Context) (isStored bool, _ error) {
+func (o onceCall[R]) try(ctx, storing context.Context) (isStored bool, _ error) {
 	isTold := false
 	defer func() { // also after a panic or runtime.Goexit
 		if !isTold {
@@ -184,8 +191,7 @@ func (o onceCall[R]) try(ctx context.Context) (isStored bool, _ error) {
 		outcome = "failed_for_good"
 	}
 	isTold = true
-	// Work that is done is stored even if its caller has lost interest.
-	next, err := do(context.Background(), o.job.handle, "job.end_once", (*answer).text, o.name, outcome, data, detail)
+	next, err := do(storing, o.job.handle, "job.end_once", (*answer).text, o.name, outcome, data, detail)
 	if next == "raise" {
 		return false, failure
 	}

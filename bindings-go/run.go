@@ -23,6 +23,7 @@ type runState struct {
 	label    string    // of its goroutines
 
 	isCompensating atomic.Bool // a call has returned the cancel of its task
+	handOvers      handOverQueue
 
 	sync.Mutex
 	timedWaits int // open waits with another deadline, and one more while a goroutine does other work

@@ -7432,8 +7432,9 @@ public class PonosJob<T : Any> internal constructor(
      * Cost: one round trip.
      */
     public suspend fun results(): List<T?> {
-        val answer = handle.call("job.results")
-        return answer.asListOf { it?.asValue(codec) }
+        return handle.callInOrder("job.results") { answer ->
+            answer.asListOf { it?.asValue(codec) }
+        }
     }
 
     /**
@@ -7449,7 +7450,7 @@ public class PonosJob<T : Any> internal constructor(
     public suspend fun progress(
         text: String,
     ) {
-        handle.call("job.progress", text)
+        handle.callInOrder("job.progress", text) {}
     }
 
     /**
@@ -7462,7 +7463,7 @@ public class PonosJob<T : Any> internal constructor(
      * Cost: one round trip, which concurrent calls share.
      */
     public suspend fun reportReady() {
-        handle.call("job.report_ready")
+        handle.callInOrder("job.report_ready") {}
     }
 
     /**
@@ -7479,7 +7480,7 @@ public class PonosJob<T : Any> internal constructor(
     public suspend fun log(
         text: String,
     ) {
-        handle.call("job.log", text)
+        handle.callInOrder("job.log", text) {}
     }
 
     /**
@@ -7611,8 +7612,9 @@ public class PonosJob<T : Any> internal constructor(
             detached,
             reuseId,
         )
-        val answer = handle.call("job.enqueue", kind, codec.write(payload), options)
-        return answer.asText()
+        return handle.callInOrder("job.enqueue", kind, codec.write(payload), options) { answer ->
+            answer.asText()
+        }
     }
 
     /**
@@ -7630,7 +7632,7 @@ public class PonosJob<T : Any> internal constructor(
         name: String,
         result: T,
     ) {
-        handle.call("job.remember", name, currentOrigin(), codec.writeResult(result))
+        handle.callInOrder("job.remember", name, currentOrigin(), codec.writeResult(result)) {}
     }
 
     /**
@@ -7647,8 +7649,9 @@ public class PonosJob<T : Any> internal constructor(
      * Cost: one round trip, which concurrent calls share.
      */
     public suspend fun receive(): Boolean {
-        val answer = handle.call("job.receive")
-        return answer.asBoolean()
+        return handle.callInOrder("job.receive") { answer ->
+            answer.asBoolean()
+        }
     }
 
     /**
@@ -7668,7 +7671,7 @@ public class PonosJob<T : Any> internal constructor(
         result: T,
         step: Step,
     ) {
-        handle.call("job.done_with", codec.writeResult(result), step.parts)
+        handle.callInOrder("job.done_with", codec.writeResult(result), step.parts) {}
     }
 
     /**
@@ -7680,7 +7683,7 @@ public class PonosJob<T : Any> internal constructor(
     public suspend fun ackWith(
         step: Step,
     ) {
-        handle.call("job.ack_with", step.parts)
+        handle.callInOrder("job.ack_with", step.parts) {}
     }
 
     /** Returns the payload of the last message to the resident. */
@@ -7797,7 +7800,7 @@ public class PonosJob<T : Any> internal constructor(
         name: String,
         time: Duration,
     ) {
-        handle.waitFor("job.sleep", name, currentOrigin(), time)
+        handle.waitFor("job.sleep", name, currentOrigin(), time) {}
     }
 
     /**
@@ -7818,8 +7821,9 @@ public class PonosJob<T : Any> internal constructor(
         val options = listOf<Any?>(
             timeout,
         )
-        val answer = handle.waitFor("job.wait", name, currentOrigin(), options)
-        return handle.readStored(name) { answer?.asValue(codec) }
+        return handle.waitFor("job.wait", name, currentOrigin(), options) { answer ->
+            handle.readStored(name) { answer?.asValue(codec) }
+        }
     }
 
     /**
@@ -7842,8 +7846,9 @@ public class PonosJob<T : Any> internal constructor(
         val options = listOf<Any?>(
             timeout,
         )
-        val answer = handle.waitFor("job.first", name, currentOrigin(), among, options)
-        return answer.asText()
+        return handle.waitFor("job.first", name, currentOrigin(), among, options) { answer ->
+            answer.asText()
+        }
     }
 
     /**
@@ -7974,8 +7979,9 @@ public class PonosJob<T : Any> internal constructor(
             reuseId,
             timeout,
         )
-        val answer = handle.waitFor("job.call", name, currentOrigin(), kind, codec.write(payload), options)
-        return handle.readStored(name) { answer?.asValue(codec) }
+        return handle.waitFor("job.call", name, currentOrigin(), kind, codec.write(payload), options) { answer ->
+            handle.readStored(name) { answer?.asValue(codec) }
+        }
     }
 
     /**
@@ -8235,8 +8241,9 @@ public class PonosJob<T : Any> internal constructor(
             detached,
             reuseId,
         )
-        val answer = handle.call("job.start", name, currentOrigin(), kind, codec.write(payload), options)
-        return answer.asText()
+        return handle.callInOrder("job.start", name, currentOrigin(), kind, codec.write(payload), options) { answer ->
+            answer.asText()
+        }
     }
 
     /**
@@ -8384,8 +8391,9 @@ public class PonosJob<T : Any> internal constructor(
         val options = listOf<Any?>(
             timeout,
         )
-        val answer = handle.waitFor("job.join", name, currentOrigin(), options)
-        return handle.readStored(name) { answer?.asValue(codec) }
+        return handle.waitFor("job.join", name, currentOrigin(), options) { answer ->
+            handle.readStored(name) { answer?.asValue(codec) }
+        }
     }
 
     /**
@@ -8401,8 +8409,9 @@ public class PonosJob<T : Any> internal constructor(
         val options = listOf<Any?>(
             timeout,
         )
-        val answer = handle.waitFor("job.join_called", name, currentOrigin(), options)
-        return handle.readStored(name) { answer?.asValue(codec) }
+        return handle.waitFor("job.join_called", name, currentOrigin(), options) { answer ->
+            handle.readStored(name) { answer?.asValue(codec) }
+        }
     }
 
     /**
@@ -8418,7 +8427,7 @@ public class PonosJob<T : Any> internal constructor(
         name: String,
         step: Step,
     ) {
-        handle.call("job.once_with", name, currentOrigin(), step.parts)
+        handle.callInOrder("job.once_with", name, currentOrigin(), step.parts) {}
     }
 
     /**
@@ -8550,7 +8559,7 @@ public class PonosJob<T : Any> internal constructor(
     public suspend fun output(
         text: String,
     ) {
-        handle.call("job.output", currentOrigin(), text)
+        handle.callInOrder("job.output", currentOrigin(), text) {}
     }
 
     /**
@@ -8565,7 +8574,7 @@ public class PonosJob<T : Any> internal constructor(
         name: String,
         value: T,
     ) {
-        handle.call("job.publish", name, currentOrigin(), codec.write(value))
+        handle.callInOrder("job.publish", name, currentOrigin(), codec.write(value)) {}
     }
 
     /**
@@ -8588,8 +8597,9 @@ public class PonosJob<T : Any> internal constructor(
         budget: String,
         estimate: Int,
     ): String {
-        val answer = handle.call("job.spend", currentOrigin(), budget, estimate)
-        return answer.asText()
+        return handle.callInOrder("job.spend", currentOrigin(), budget, estimate) { answer ->
+            answer.asText()
+        }
     }
 
     /**
@@ -8606,7 +8616,7 @@ public class PonosJob<T : Any> internal constructor(
         receipt: String,
         cost: Int,
     ) {
-        handle.call("job.settle", receipt, cost)
+        handle.callInOrder("job.settle", receipt, cost) {}
     }
 
     /**
@@ -8621,14 +8631,14 @@ public class PonosJob<T : Any> internal constructor(
     public suspend fun holdKind(
         time: Duration,
     ) {
-        handle.call("job.hold_kind", currentOrigin(), time)
+        handle.callInOrder("job.hold_kind", currentOrigin(), time) {}
     }
 
     /** Keeps all tasks of its tenant queued for this time, as `holdKind` does. */
     public suspend fun holdTenant(
         time: Duration,
     ) {
-        handle.call("job.hold_tenant", currentOrigin(), time)
+        handle.callInOrder("job.hold_tenant", currentOrigin(), time) {}
     }
 
     /** Returns the tasks of this call, for a handler that takes many. */
@@ -8667,8 +8677,9 @@ public class PonosJob<T : Any> internal constructor(
         val options = listOf<Any?>(
             timeout,
         )
-        val answer = handle.waitFor("job.next_message", name, currentOrigin(), options)
-        return handle.readStored(name) { answer?.asValue(codec) }
+        return handle.waitFor("job.next_message", name, currentOrigin(), options) { answer ->
+            handle.readStored(name) { answer?.asValue(codec) }
+        }
     }
 
     /**
@@ -8684,8 +8695,9 @@ public class PonosJob<T : Any> internal constructor(
     public suspend fun isNew(
         name: String,
     ): Boolean {
-        val answer = handle.call("job.is_new", name)
-        return answer.asBoolean()
+        return handle.callInOrder("job.is_new", name) { answer ->
+            answer.asBoolean()
+        }
     }
 
     /**
@@ -8699,7 +8711,7 @@ public class PonosJob<T : Any> internal constructor(
     public suspend fun assumeNew(
         name: String,
     ) {
-        handle.call("job.assume_new", name)
+        handle.callInOrder("job.assume_new", name) {}
     }
 
     /**
@@ -8712,8 +8724,9 @@ public class PonosJob<T : Any> internal constructor(
     public suspend fun now(
         name: String,
     ): Instant {
-        val answer = handle.call("job.now", name)
-        return answer.asInstant()
+        return handle.callInOrder("job.now", name) { answer ->
+            answer.asInstant()
+        }
     }
 
     /**
@@ -8726,8 +8739,9 @@ public class PonosJob<T : Any> internal constructor(
     public suspend fun uuid(
         name: String,
     ): String {
-        val answer = handle.call("job.uuid", name)
-        return answer.asText()
+        return handle.callInOrder("job.uuid", name) { answer ->
+            answer.asText()
+        }
     }
 
     /**
@@ -8738,8 +8752,9 @@ public class PonosJob<T : Any> internal constructor(
      * Cost: two round trips.
      */
     public suspend fun deadLetter(): TaskInfo {
-        val answer = handle.call("job.dead_letter")
-        return answer.asTaskInfo()
+        return handle.callInOrder("job.dead_letter") { answer ->
+            answer.asTaskInfo()
+        }
     }
 
     /** Returns when the run is over. Branches that compensate may outlive their handler until then. */

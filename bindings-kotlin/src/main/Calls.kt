@@ -9,8 +9,12 @@ import kotlinx.coroutines.ensureActive
 import kotlinx.coroutines.withContext
 import kotlinx.coroutines.yield
 import java.util.concurrent.ConcurrentHashMap
+import kotlin.coroutines.Continuation
 import kotlin.coroutines.ContinuationInterceptor
+import kotlin.coroutines.CoroutineContext
 import kotlin.coroutines.cancellation.CancellationException
+import kotlin.coroutines.intrinsics.startCoroutineUninterceptedOrReturn
+import kotlin.coroutines.intrinsics.suspendCoroutineUninterceptedOrReturn
 
 /** How long a thread may work on calls that are ready at once, before its other coroutines run. */
 private const val TURN_NANOS = 5_000_000L
@@ -38,7 +42,8 @@ internal suspend fun Handle.call(operation: String, vararg arguments: Any?): Any
             // Such a coroutine would continue on the thread that wakes all callers, and might block it.
             null, Dispatchers.Unconfined -> withContext(Dispatchers.IO) { call.complete() }
 
-            else -> call.complete()
+            // An enqueue suspends once more, so it takes its position in the order after that.
+            else -> call.complete(currentCoroutineContext()[HandOver].takeUnless { isEnqueue })
         }
         if (isEnqueue) cooperate()
     } catch (cancelled: CancellationException) {
@@ -64,6 +69,12 @@ internal suspend fun cooperate() {
         yield()
     }
 }
+
+/** Unlike `withContext`, it neither drops the result of a function that has ended in spite of a cancellation, nor copies its error. */
+internal suspend fun <R> withElement(element: CoroutineContext.Element, run: suspend () -> R): R =
+    suspendCoroutineUninterceptedOrReturn { caller ->
+        run.startCoroutineUninterceptedOrReturn(Continuation(caller.context + element, caller::resumeWith))
+    }
 
 internal fun keptUntilClosed(handle: Handle): Handle = handle.also(connections::add)
 

@@ -17,9 +17,13 @@ private const val MAX_PAUSE_MS = 1_000L
 /** The first pause is longer by a millisecond for so many waits, because a scan visits each. */
 private const val WAITS_PER_MS = 50
 
-/** Does an operation in which the task may be suspended. */
-internal suspend fun Handle.waitFor(operation: String, name: String, vararg arguments: Any?): Any? =
-    errors.noting(name) { branches.waiting { call(operation, name, *arguments) } }
+/** Does an operation in which the task may be suspended, and reads its answer. */
+internal suspend fun <R> Handle.waitFor(operation: String, name: String, vararg arguments: Any?, read: (Any?) -> R): R {
+    val handOver = HandOver(this)
+    return endAfter(handOver::endOutcome) {
+        read(errors.noting(name) { branches.waiting { handOver.answered { call(operation, name, *arguments) } } })
+    }
+}
 
 /** What is known of coroutines. Of several states, the last one here counts. */
 private enum class BranchState { WAITING, UNKNOWN, RUNNING }

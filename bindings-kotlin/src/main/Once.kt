@@ -107,9 +107,10 @@ internal suspend fun PonosJob<*>.onceInJson(
     policy: RetryPolicy = RetryPolicy(),
 ): Any? {
     val json = codec.jsonOf<Any>(type).withPayload { handle.now("job.payload").asBytes() }
-    val stored = OnceCall(handle, name, json, retries, timeout, run, policy).stored()
-    val isNull = type.isMarkedNullable && (stored.isEmpty() || stored.contentEquals("null".toUtf8()))
-    return if (isNull) null else handle.readStored(name) { json.read(stored) }
+    return OnceCall(handle, name, json, retries, timeout, run, policy).result { stored ->
+        val isNull = type.isMarkedNullable && (stored.isEmpty() || stored.contentEquals("null".toUtf8()))
+        if (isNull) null else json.read(stored)
+    }
 }
 
 /** Exactly one call tells the core how each call of [run] has ended: until then the task cannot be suspended. */
@@ -124,11 +125,18 @@ private class OnceCall<R : Any>(
 ) {
     private val job: PonosJob<ByteArray> = PonosJob(handle, Codec.bytes)
 
+    private val handOver: HandOver = HandOver(handle)
+
     private var hasFailed: Boolean = false
 
-    suspend fun result(): R = stored().let { handle.readStored(name) { codec.read(it) } }
+    suspend fun result(): R = result(codec::read)
 
-    suspend fun stored(): ByteArray = handle.errors.noting(name) {
+    suspend fun <V> result(decode: (ByteArray) -> V): V = endAfter(handOver::endOutcome) {
+        val stored = stored()
+        handle.readStored(name) { decode(stored) }
+    }
+
+    private suspend fun stored(): ByteArray = handle.errors.noting(name) {
         if (policy.retryAfter != null || policy.retryAfterMax != null) {
             job.setBackoff(name, retries?.toLong(), policy.retryAfter, policy.retryAfterMax)
         }
@@ -153,20 +161,21 @@ private class OnceCall<R : Any>(
     }
 
     private suspend fun begin(): List<String> = try {
-        job.once(name, retries?.toLong(), timeout)
+        handOver.answered { job.once(name, retries?.toLong(), timeout) }
     } catch (conflict: PonosException.Conflict) {
         // The run in which the function has failed gets a copy too, so that all runs see the same.
         val cause = restoreError(job.storedError(name), run.javaClass.classLoader) ?: throw conflict
         throw PonosException.Conflict(conflict.message, conflict.maybeApplied, cause)
     }
 
-    private suspend fun observed(current: CurrentTry): R? = current.around {
+    private suspend fun observed(current: CurrentTry): R? = withElement(current) {
         val observer = currentCoroutineContext()[StepObserver]
         if (observer == null) run() else observer.observe(name, run)
     }
 
     /** Null if it has timed out. Work that was finished in spite of a cancellation counts. */
     private suspend fun attempt(current: CurrentTry): Result<R?>? {
+        handOver.end()
         val timeout = timeout ?: return runCatching { observed(current) }
         var outcome: Result<R?>? = null
         val limited = runCatching {
@@ -201,7 +210,7 @@ private class OnceCall<R : Any>(
 
     /** Work that is done is stored even if its caller has lost interest. */
     private suspend fun end(outcome: String, data: ByteArray, detail: String? = null): String =
-        withContext(NonCancellable) { job.endOnce(name, outcome, data, detail) }
+        handOver.answered { withContext(NonCancellable) { job.endOnce(name, outcome, data, detail) } }
 
     /** A codec of the program has to read what is stored, so only JSON's `Unit` is left out. */
     private fun encode(result: R?): ByteArray =

@@ -21,10 +21,7 @@ public suspend inline fun <reified R : Any> PonosJob<*>.join(name: String, timeo
 public suspend fun <R : Any> PonosJob<*>.join(name: String, kind: TaskKind<*, R>, timeout: Duration? = null): R =
     resultOf(kind) { join(name, timeout) }
 
-internal inline fun <R : Any> PonosJob<*>.resultOf(
-    kind: TaskKind<*, R>,
-    wait: PonosJob<ByteArray>.() -> ByteArray?,
-): R {
+internal inline fun <R : Any> PonosJob<*>.resultOf(kind: TaskKind<*, R>, wait: PonosJob<R>.() -> R?): R {
     val result = kind.result.inPlaceOf(codec)
-    return result.read(wait(PonosJob(handle, Codec.bytes)) ?: ByteArray(0))
+    return wait(PonosJob(handle, result)) ?: result.read(ByteArray(0))
 }

@@ -48,12 +48,13 @@ internal class NativeCall(private val on: Handle, val operation: String, private
     }
 
     /** Begins the call, and waits for its answer. */
-    suspend fun complete() {
+    suspend fun complete(handOver: HandOver? = null) {
         // This comes first, because the answer may arrive before submit returns.
         val answer = LateAnswers.expect(number)
         late = answer
         try {
-            if (!submit()) await(answer)
+            val isAnswered = handOver?.submit(this) ?: submit()
+            if (!isAnswered) await(answer)
         } finally {
             LateAnswers.forget(number)
         }

@@ -103,16 +103,22 @@ fn method(
     }
     let Given { takes, sends, mut body } = given;
     let sends: String = sends.iter().map(|sent| format!(", {sent}")).collect();
+    let suspends = operation.marks.has("suspends");
+    let is_ordered = *waits && id.starts_with("job.");
+    if is_ordered {
+        let end = if suspends { "endOutcome" } else { "end" };
+        let _ = writeln!(body, "ordered := {on}.inOrder(ctx)\ndefer ordered.{end}()");
+    }
     let context = match has_context {
         true if operation.function == "quit" => "cleanupContext(ctx)",
+        true if is_ordered => "ordered",
         true => "ctx",
         false => "context.Background()",
     };
     let is_step = operation.arguments.iter().any(|(_, kind)| kind.is_one("Step"));
-    let suspends = operation.marks.has("suspends");
     let call = match read.as_str() {
-        "" if suspends => format!("waitUntil(ctx, {on}, {id:?}{sends})"),
-        read if suspends => format!("waitFor(ctx, {on}, {id:?}, {read}{sends})"),
+        "" if suspends => format!("waitUntil({context}, {on}, {id:?}{sends})"),
+        read if suspends => format!("waitFor({context}, {on}, {id:?}, {read}{sends})"),
         "" if is_step => format!("step.tell({context}, {on}, {id:?}{sends})"),
         "" => format!("tell({context}, {on}, {id:?}{sends})"),
         "entries" => format!("{}.entries({id:?}{sends})", &receiver[..1]),

@@ -1,0 +1,129 @@
+package ponos
+
+import (
+	"context"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+const decodingTime = 100 * time.Millisecond
+
+// largeValue takes as long to decode as megabytes of JSON do.
+type largeValue struct{}
+
+func (*largeValue) UnmarshalJSON([]byte) error {
+	time.Sleep(decodingTime)
+	return nil
+}
+
+// A racer makes one durable call.
+type racer func(context.Context, *Job[any]) error
+
+// winnersOf runs a race twice, and returns the winner of each run. In the first one, second begins when first has won.
+func winnersOf(t *testing.T, first, second racer) [2]string {
+	ctx := background(t, time.Minute)
+	pool := ok(PoolOf(ctx, open(t), "p", JSON[any]()))
+	var runs atomic.Int32
+	winners := make(chan string, 2)
+	race := func(ctx context.Context, job *Job[any]) (any, error) {
+		isReplay := runs.Add(1) > 1
+		ends := make(chan string, 2)
+		begin := func(name string, call racer) {
+			if err := call(ctx, job); err != nil {
+				name = err.Error()
+			}
+			ends <- name
+		}
+		go begin("first", first)
+		if isReplay {
+			go begin("second", second)
+		}
+		winners <- <-ends
+		if !isReplay {
+			go begin("second", second)
+		}
+		<-ends
+		// Its write stores the order.
+		if _, err := job.Now(ctx, "end"); err != nil || isReplay {
+			return nil, err
+		}
+		return nil, job.Postpone(time.Millisecond)
+	}
+	child := func(context.Context, *Job[any]) (any, error) { return largeValue{}, nil }
+	ok(pool.Work(ctx, map[string]TaskHandler[any]{"race": race, "child": child}, Defaults("race", Workflow())))
+	task := ok(pool.Enqueue(ctx, "race", nil))
+	check(t, task.Signal(ctx, "signal", largeValue{}))
+	check(t, task.Notify(ctx, "mailbox", largeValue{}))
+	ok(task.Result(ctx))
+	return [2]string{<-winners, <-winners}
+}
+
+func TestAValueThatIsSlowToDecodeWinsItsRaceAgain(t *testing.T) {
+	quiet(t)
+	slow := map[string]racer{
+		"step": func(ctx context.Context, job *Job[any]) error {
+			_, err := Once(ctx, job, "large", func(context.Context) (largeValue, error) { return largeValue{}, nil })
+			return err
+		},
+		"signal": func(ctx context.Context, job *Job[any]) error {
+			_, _, err := Wait[largeValue](ctx, job, "signal", Forever)
+			return err
+		},
+		"message": func(ctx context.Context, job *Job[any]) error {
+			_, _, err := NextMessage[largeValue](ctx, job, "mailbox", Forever)
+			return err
+		},
+		"child": func(ctx context.Context, job *Job[any]) error {
+			if _, err := job.Start(ctx, "child", "child", nil); err != nil {
+				return err
+			}
+			_, err := Join[largeValue](ctx, job, "child")
+			return err
+		},
+	}
+	quick := map[string]racer{
+		"step": func(ctx context.Context, job *Job[any]) error {
+			_, err := Once(ctx, job, "small", func(context.Context) (int, error) { return 1, nil })
+			return err
+		},
+		"sleep": func(ctx context.Context, job *Job[any]) error { return job.Sleep(ctx, "limit", time.Millisecond) },
+	}
+	for winner, first := range slow {
+		for loser, second := range quick {
+			t.Run(winner+" against "+loser, func(t *testing.T) {
+				t.Parallel()
+				equal(t, winnersOf(t, first, second), [2]string{"first", "first"})
+			})
+		}
+	}
+}
+
+// decoding gets the time at which a loudValue begins to be decoded.
+var decoding = make(chan time.Time, 1)
+
+type loudValue struct{ largeValue }
+
+func (v *loudValue) UnmarshalJSON(text []byte) error {
+	decoding <- time.Now()
+	return v.largeValue.UnmarshalJSON(text)
+}
+
+func TestACallThatIsAnsweredAtOnceDoesNotOvertakeAnEarlierOne(t *testing.T) {
+	ctx := background(t, time.Minute)
+	pool := ok(PoolOf(ctx, open(t), "p", JSON[bool]()))
+	handler := func(ctx context.Context, job *Job[bool]) (bool, error) {
+		waited := make(chan time.Duration)
+		go func() {
+			began := <-decoding
+			check(t, job.Output(ctx, "a chunk is only buffered"))
+			waited <- time.Since(began)
+		}()
+		_, _, err := Wait[loudValue](ctx, job, "signal", Forever)
+		return <-waited >= decodingTime, err
+	}
+	ok(pool.Work(ctx, map[string]TaskHandler[bool]{"k": handler}))
+	task := ok(pool.Enqueue(ctx, "k", false))
+	check(t, task.Signal(ctx, "signal", true))
+	equal(t, ok(task.Result(ctx)), true)
+}
