@@ -3007,7 +3007,7 @@ func (j *Job[T]) Recall(name string) (T, error) {
 	if err != nil {
 		return *new(T), err
 	}
-	return j.of("job.recall").Decode(reply)
+	return j.of("job.recall").decodeStored(name, reply)
 }
 
 // Key returns its key; empty if it has none.
@@ -3339,7 +3339,7 @@ func (j *Job[T]) Wait(ctx context.Context, name string, options SignalOptions) (
 	if err != nil || reply == nil {
 		return *new(T), false, err
 	}
-	value, err := j.of("job.wait").Decode(reply)
+	value, err := j.of("job.wait").decodeStored(name, reply)
 	return value, true, err
 }
 
@@ -3533,7 +3533,7 @@ func (j *Job[T]) NextMessage(ctx context.Context, name string, options SignalOpt
 	if err != nil || reply == nil {
 		return *new(T), false, err
 	}
-	value, err := j.of("job.next_message").Decode(reply)
+	value, err := j.of("job.next_message").decodeStored(name, reply)
 	return value, true, err
 }
 

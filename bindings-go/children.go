@@ -57,5 +57,5 @@ func (j *Job[T]) join(ctx context.Context, op, name string, wait SignalOptions) 
 	if err != nil || reply == nil {
 		return *new(T), err
 	}
-	return j.of("job.join").Decode(reply)
+	return j.of("job.join").decodeStored(name, reply)
 }

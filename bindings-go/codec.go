@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -200,21 +199,24 @@ func (c coder[T]) Encode(value T) ([]byte, error) {
 
 func (c coder[T]) Decode(data []byte) (T, error) {
 	value, err := c.decode(data)
+	return value, c.fault("read", err)
+}
+
+// decodeStored is Decode for the value of the checkpoint or mailbox with this name.
+func (c coder[T]) decodeStored(name string, data []byte) (T, error) {
+	value, err := c.decode(data)
 	// An empty checkpoint has no value, unless the codec knows one that is written so.
 	if err != nil && len(data) == 0 && (c.operation == "job.recall" || c.operation == "job.wait") {
 		return *new(T), nil
 	}
-	if err != nil && slices.Contains(checkpointReads, c.operation) {
+	if err != nil {
 		// A workflow stops, because any way on would be another one than before.
-		if stopped := tell(context.Background(), c.handle, "job.note_unreadable", storable(err), nil); errors.Is(stopped, ErrSuspended) {
+		if stopped := tell(context.Background(), c.handle, "job.note_unreadable", storable(err), name); errors.Is(stopped, ErrSuspended) {
 			return value, stopped
 		}
 	}
 	return value, c.fault("read", err)
 }
-
-// checkpointReads are the operations that give a handler a stored value.
-var checkpointReads = []string{"job.recall", "job.wait", "job.next_message", "job.call", "job.join", "job.join_called"}
 
 func (c coder[T]) decode(data []byte) (T, error) {
 	if !isOfTask(c.operation) {

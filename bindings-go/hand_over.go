@@ -9,12 +9,16 @@ package ponos
 import (
 	"cmp"
 	"context"
+	"slices"
 	"sync"
 	"time"
 )
 
 // outcomePause is how long a handler has to act on a call's result before it gets an outcome. The core has the same.
 const outcomePause = time.Millisecond
+
+// maxTurnWait bounds the wait for earlier calls. Their codec may need the goroutine that waits, or a lock that it holds.
+const maxTurnWait = 3 * time.Second
 
 // handOverQueue has the calls of one job that have their answers, and have not returned yet.
 type handOverQueue struct {
@@ -62,23 +66,27 @@ func (o *handOver) endAfter(pause time.Duration) {
 	if !o.isQueued {
 		return
 	}
-	if o.isBehind {
-		o.awaitTurn()
-		time.Sleep(pause)
-	}
-	o.leave()
-}
-
-func (o *handOver) awaitTurn() {
-	o.queue.Lock()
-	if o.queue.calls[0] == o {
-		o.queue.Unlock()
+	defer o.leave()
+	if !o.isBehind {
 		return
 	}
+	select {
+	case <-o.nextTurn():
+		time.Sleep(pause)
+	case <-o.Done():
+	case <-time.After(maxTurnWait):
+	}
+}
+
+// nextTurn returns a channel that is closed when all earlier calls have returned.
+func (o *handOver) nextTurn() <-chan struct{} {
+	o.queue.Lock()
+	defer o.queue.Unlock()
 	// It is not made in enter, because a channel belongs to the bubble of testing/synctest that makes it.
-	o.turn = make(chan struct{})
-	o.queue.Unlock()
-	<-o.turn
+	turn := make(chan struct{})
+	o.turn = turn
+	o.queue.wakeFirst()
+	return turn
 }
 
 func (o *handOver) leave() {
@@ -86,8 +94,14 @@ func (o *handOver) leave() {
 	defer o.queue.Unlock()
 	o.isQueued = false
 	o.turn = nil
-	o.queue.calls = o.queue.calls[1:]
-	if len(o.queue.calls) > 0 && o.queue.calls[0].turn != nil {
-		close(o.queue.calls[0].turn)
+	at := slices.Index(o.queue.calls, o)
+	o.queue.calls = slices.Delete(o.queue.calls, at, at+1)
+	o.queue.wakeFirst()
+}
+
+func (q *handOverQueue) wakeFirst() {
+	if len(q.calls) > 0 && q.calls[0].turn != nil {
+		close(q.calls[0].turn)
+		q.calls[0].turn = nil
 	}
 }

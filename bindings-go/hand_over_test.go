@@ -2,6 +2,7 @@ package ponos
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -99,31 +100,61 @@ func TestAValueThatIsSlowToDecodeWinsItsRaceAgain(t *testing.T) {
 	}
 }
 
-// decoding gets the time at which a loudValue begins to be decoded.
-var decoding = make(chan time.Time, 1)
+// whileDecoding is called by the decoder of a hookedValue.
+var whileDecoding func() error
 
-type loudValue struct{ largeValue }
+type hookedValue struct{}
 
-func (v *loudValue) UnmarshalJSON(text []byte) error {
-	decoding <- time.Now()
-	return v.largeValue.UnmarshalJSON(text)
+func (*hookedValue) UnmarshalJSON([]byte) error { return whileDecoding() }
+
+// besideDecoding runs a workflow that decodes a message with this hook. It returns the error of that call.
+func besideDecoding(t *testing.T, hook func(context.Context, *Job[any]) error) error {
+	ctx := background(t, time.Minute)
+	pool := ok(PoolOf(ctx, open(t), "p", JSON[any]()))
+	var failure error
+	handler := func(ctx context.Context, job *Job[any]) (any, error) {
+		whileDecoding = func() error { return hook(ctx, job) }
+		_, _, failure = NextMessage[hookedValue](ctx, job, "mailbox", Forever)
+		return nil, nil
+	}
+	ok(pool.Work(ctx, map[string]TaskHandler[any]{"k": handler}, Defaults("k", Workflow())))
+	task := ok(pool.Enqueue(ctx, "k", nil))
+	check(t, task.Notify(ctx, "mailbox", true))
+	ok(task.Result(ctx))
+	return failure
 }
 
 func TestACallThatIsAnsweredAtOnceDoesNotOvertakeAnEarlierOne(t *testing.T) {
-	ctx := background(t, time.Minute)
-	pool := ok(PoolOf(ctx, open(t), "p", JSON[bool]()))
-	handler := func(ctx context.Context, job *Job[bool]) (bool, error) {
-		waited := make(chan time.Duration)
+	check(t, besideDecoding(t, func(ctx context.Context, job *Job[any]) error {
+		returned := make(chan error, 1)
+		go func() { returned <- job.Output(ctx, "a chunk is only buffered") }()
+		select {
+		case <-returned:
+			return errors.New("it has overtaken")
+		case <-time.After(decodingTime):
+			return nil
+		}
+	}))
+}
+
+func TestADecoderThatWaitsForAnotherCallOfItsJobGoesOn(t *testing.T) {
+	check(t, besideDecoding(t, func(ctx context.Context, job *Job[any]) error { return job.Log(ctx, "decoding") }))
+}
+
+func TestABadMessageIsNotBlamedOnACallThatEndsMeanwhile(t *testing.T) {
+	bad := errors.New("bad message")
+	err := besideDecoding(t, func(ctx context.Context, job *Job[any]) error {
+		short, cancel := context.WithCancel(ctx)
+		defer cancel()
+		ended := make(chan struct{})
 		go func() {
-			began := <-decoding
-			check(t, job.Output(ctx, "a chunk is only buffered"))
-			waited <- time.Since(began)
+			defer close(ended)
+			_ = job.Sleep(short, "other", time.Millisecond) // it only has to be the last outcome
 		}()
-		_, _, err := Wait[loudValue](ctx, job, "signal", Forever)
-		return <-waited >= decodingTime, err
-	}
-	ok(pool.Work(ctx, map[string]TaskHandler[bool]{"k": handler}))
-	task := ok(pool.Enqueue(ctx, "k", false))
-	check(t, task.Signal(ctx, "signal", true))
-	equal(t, ok(task.Result(ctx)), true)
+		time.Sleep(decodingTime)
+		cancel()
+		<-ended
+		return bad
+	})
+	equal(t, errors.Is(err, bad), true)
 }

@@ -5,12 +5,16 @@
 package ponos
 
 import java.util.concurrent.Semaphore
+import java.util.concurrent.TimeUnit
 import java.util.concurrent.locks.LockSupport
 import kotlin.coroutines.AbstractCoroutineContextElement
 import kotlin.coroutines.CoroutineContext
 
 /** How long a handler has to act on a call's result before it gets an outcome. The core has the same. */
 private const val OUTCOME_PAUSE_NANOS = 1_000_000L
+
+/** Bounds the wait for earlier calls. Their codec may need the coroutine that waits, or a lock that it holds. */
+private const val MAX_TURN_WAIT_SECONDS = 3L
 
 /**
  * The position of one call at a time in that order. From its answer to [end], the coroutine must not suspend: later calls
@@ -50,9 +54,11 @@ internal class HandOver(private val job: Handle) : AbstractCoroutineContextEleme
     private fun leave(pauseNanos: Long) {
         val returned = own ?: return
         own = null
-        earlier?.let {
-            it.acquireUninterruptibly()
-            LockSupport.parkNanos(pauseNanos)
+        try {
+            if (earlier?.tryAcquire(MAX_TURN_WAIT_SECONDS, TimeUnit.SECONDS) == true) LockSupport.parkNanos(pauseNanos)
+        } catch (_: InterruptedException) {
+            // The call has its result. The interrupt is for the code that follows it.
+            Thread.currentThread().interrupt()
         }
         returned.release()
     }

@@ -127,7 +127,8 @@ fn method(
         }
         read => format!("local({on}, {id:?}, {read}{sends})"),
     };
-    body += &ending(operation, &call, zero, &format!("{}.of({id:?}).Decode(reply)", &receiver[..1]));
+    let decode = if suspends || id == "job.recall" { "decodeStored(name, reply)" } else { "Decode(reply)" };
+    body += &ending(operation, &call, zero, &format!("{}.of({id:?}).{decode}", &receiver[..1]));
     if id == "task.result" {
         body.insert_str(0, "t.adopt(ctx)\n");
     }
