@@ -4,8 +4,16 @@ import { describe, test } from "node:test";
 import { comparisons } from "./comparisons.mjs";
 import { PATIENCE_MS, run } from "./sides.mjs";
 
-// Some stories wait for half a minute, so many run side by side. Starting all their servers at once could take longer than a lease.
+function declare(comparison) {
+  test(comparison.name, { timeout: 2 * PATIENCE_MS }, (context) => run(comparison, context));
+}
+
+// Some stories wait for half a minute, so many run side by side.
 describe("beside BullMQ", { concurrency: 16 }, () => {
-  for (const comparison of comparisons)
-    test(comparison.name, { timeout: 2 * PATIENCE_MS }, (context) => run(comparison, context));
+  comparisons.filter(({ movesClock }) => !movesClock).forEach(declare);
+});
+
+// The test clock is that of the whole process. It would end the leases and deadlines of all other stories.
+describe("beside BullMQ, with the test clock", () => {
+  comparisons.filter(({ movesClock }) => movesClock).forEach(declare);
 });

@@ -50,6 +50,7 @@ compare("a run that no worker was there for is made up, but not by default", {
     return { runs, missedByDefault: 0 };
   },
   // A run counts as missed after a minute, so this story moves the clock of a pool in memory.
+  movesClock: true,
   async ponos({ open, json, line }) {
     const client = await open("memory://?clock=test");
     try {

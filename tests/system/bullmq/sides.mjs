@@ -108,9 +108,9 @@ export async function run({ rows, bullmq, ponos, same = {}, differs = {} }, cont
     ...Object.fromEntries(Object.entries(differs).map(([effect, pair]) => [effect, pair[side]])),
   });
   const server = await startRedis(context);
-  const [theirs, ours] = await Promise.all([
-    bullmq && onBullmq(server, bullmq),
-    onPonos(server, rows, ponos),
-  ]);
+  const stories = [bullmq && onBullmq(server, bullmq), onPonos(server, rows, ponos)];
+  // A failure ends the server. If the other story were still running, its client would try to reconnect for ever.
+  await Promise.allSettled(stories);
+  const [theirs, ours] = await Promise.all(stories);
   assert.deepEqual({ bullmq: theirs, ponos: ours }, { bullmq: bullmq && expected(0), ponos: expected(1) });
 }
