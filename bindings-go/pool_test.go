@@ -197,6 +197,22 @@ func TestTheTimeLimitIsTheDeadlineOfAHandler(t *testing.T) {
 	fails(t, err, ErrInvalid, false)
 }
 
+func TestAHandlerThatReturnsAtItsDeadlineHasFailed(t *testing.T) {
+	quiet(t)
+	ctx := background(t, time.Minute)
+	pool := ok(open(t).Pool(ctx, "p"))
+	ok(pool.Work(ctx, only(func(own context.Context, _ *Job[[]byte]) ([]byte, error) {
+		deadline, _ := own.Deadline()
+		for time.Now().Before(deadline) { // with a timer, that of the core would mostly be first
+		}
+		return []byte("unfinished"), nil
+	})))
+	for range 10 {
+		_, err := ok(pool.Enqueue(ctx, "a", nil, TimeLimit(10*time.Millisecond), Retries(0))).Result(ctx)
+		contains(t, fmt.Sprint(err), "time limit")
+	}
+}
+
 func TestAnErrorNamesAnOptionAsItsFunctionIsCalled(t *testing.T) {
 	pool := ok(open(t).Pool(t.Context(), "p"))
 	ok(pool.Enqueue(t.Context(), "a", nil, TaskID("7")))

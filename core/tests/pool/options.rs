@@ -201,6 +201,22 @@ async fn a_handler_that_keeps_the_time_itself_fails_by_its_time_limit() -> Resul
 }
 
 #[tokio::test]
+async fn a_handler_that_returns_because_its_time_is_over_has_failed() -> Result<()> {
+    let pool = Ponos::open("memory://stops-itself").await?.pool("p").await?;
+    let works_until_stopped = async |job: Job| {
+        while job.stop_reason().is_none() {
+            std::hint::spin_loop();
+        }
+        Ok::<_, Error>("unfinished")
+    };
+    let _worker = pool.work(Handlers::new().on("k", works_until_stopped)).await?;
+    let options = TaskOptions::default().time_limit(Duration::from_millis(20)).retries(0);
+    let task = pool.enqueue_with("k", "", options).await?;
+    assert!(task.result().await.is_err_and(|error| error.message().contains("time limit")));
+    Ok(())
+}
+
+#[tokio::test]
 async fn middleware_carries_a_header_from_the_caller_to_the_handler() {
     everywhere(async |url| {
         let pool = Ponos::open(&url).await?.pool("p").await?.before_enqueue(|tasks| {

@@ -9,7 +9,7 @@ use std::time::Duration;
 use ponos_model::handler::call::{CallId, Calls, CancelLevel, Interrupt, Stage, Status, Terms};
 use tokio::sync::watch;
 
-use super::runtime::{Entry, Runtime};
+use super::runtime::{Entry, Host, Runtime};
 use crate::{Cancellation, End, Work, caught};
 use ponos_base::time::Instant;
 
@@ -92,8 +92,14 @@ impl<W: Work> Call<W> {
         tokio::select! {
             biased;
             () = self.until(|status| status.interrupt.is_some()) => Err(self.status().interrupt.unwrap_or(Interrupt::Lost)),
-            result = future => Ok(result),
+            result = future => if self.has_returned_late() { Err(Interrupt::TimeLimit) } else { Ok(result) },
         }
+    }
+
+    /// Whether the time limit was over when another language reported the handler's end. One change of the status then has
+    /// both, and the two waiters of this call may be woken in any order.
+    fn has_returned_late(&self) -> bool {
+        self.runtime.host == Host::Foreign && self.status().interrupt == Some(Interrupt::TimeLimit)
     }
 
     fn queue(&self, work: W) {

@@ -1,6 +1,7 @@
 //! What a handler gets: a task that it works on.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use ponos_base::time;
@@ -138,8 +139,8 @@ impl Job {
     /// so it is right at once after a pause of the process.
     #[must_use]
     pub fn stop_reason(&self) -> Option<CancelLevel> {
-        // Other languages get the time in whole milliseconds, so their timers may end that much earlier.
-        let is_over = self.time_left().is_some_and(|left| left < Duration::from_millis(1));
+        let is_over = self.time_left() == Some(Duration::ZERO);
+        self.run.has_seen_deadline.fetch_or(is_over, Ordering::Relaxed);
         self.cancellation.level().max(is_over.then_some(CancelLevel::Deadline))
     }
 
