@@ -7,6 +7,7 @@ use ponos::pool::{
     BatchOptions, CatchUp, Done, Handlers, Job, KindOptions, Limit, Next, Rate, Resident, ScheduleOptions,
     TaskOptions, TaskState, When, Whose, WorkOptions,
 };
+use ponos::stream::CancelLevel;
 use ponos::{Bytes, Error, ErrorKind, Ponos, Result};
 use ponos_test_support::{RedisServer, Spent, soon};
 use tokio::time::{Instant, sleep};
@@ -213,6 +214,29 @@ async fn a_handler_that_returns_because_its_time_is_over_has_failed() -> Result<
     let options = TaskOptions::default().time_limit(Duration::from_millis(20)).retries(0);
     let task = pool.enqueue_with("k", "", options).await?;
     assert!(task.result().await.is_err_and(|error| error.message().contains("time limit")));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_handler_that_returns_because_its_grace_is_over_runs_again() -> Result<()> {
+    let pool = Ponos::open("memory://stops-after-grace").await?.pool("p").await?;
+    let (began, mut has_begun) = tokio::sync::mpsc::unbounded_channel();
+    let works_until_stopped = move |job: Job| {
+        began.send(()).unwrap();
+        tokio::task::block_in_place(|| {
+            while job.stop_reason() < Some(CancelLevel::Cancelled) {
+                std::thread::sleep(Duration::from_millis(1));
+            }
+        });
+        std::future::ready(Ok::<_, Error>("unfinished"))
+    };
+    let options = WorkOptions::default().grace(Duration::from_millis(20));
+    let worker = pool.work_with(Handlers::new().on("k", works_until_stopped), options).await?;
+    let task = pool.enqueue("k", "finished").await?;
+    has_begun.recv().await;
+    worker.close().await;
+    let _next = pool.work(Handlers::new().on("k", echo)).await?;
+    assert_eq!(task.result().await?, "finished");
     Ok(())
 }
 

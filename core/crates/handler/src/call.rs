@@ -9,9 +9,9 @@ use std::time::Duration;
 use ponos_model::handler::call::{CallId, Calls, CancelLevel, Interrupt, Stage, Status, Terms};
 use tokio::sync::watch;
 
-use super::runtime::{Entry, Host, Runtime};
+use super::runtime::{Entry, Runtime};
 use crate::{Cancellation, End, Work, caught};
-use ponos_base::time::Instant;
+use ponos_base::time::{self, Instant};
 
 /// A call. Clones refer to the same one.
 #[derive(Clone, Debug)]
@@ -92,14 +92,17 @@ impl<W: Work> Call<W> {
         tokio::select! {
             biased;
             () = self.until(|status| status.interrupt.is_some()) => Err(self.status().interrupt.unwrap_or(Interrupt::Lost)),
-            result = future => if self.has_returned_late() { Err(Interrupt::TimeLimit) } else { Ok(result) },
+            // The handler may learn of an interrupt before the branch above is woken, and return with its work unfinished.
+            result = future => self.present_interrupt().map_or(Ok(result), Err),
         }
     }
 
-    /// Whether the time limit was over when another language reported the handler's end. One change of the status then has
-    /// both, and the two waiters of this call may be woken in any order.
-    fn has_returned_late(&self) -> bool {
-        self.runtime.host == Host::Foreign && self.status().interrupt == Some(Interrupt::TimeLimit)
+    /// The interrupt that has come by now. The timer of a time limit may be late, behind a handler that does not yield.
+    fn present_interrupt(&self) -> Option<Interrupt> {
+        if self.deadline().is_some_and(|deadline| deadline <= time::now()) {
+            self.runtime.pass_time();
+        }
+        self.status().interrupt
     }
 
     fn queue(&self, work: W) {

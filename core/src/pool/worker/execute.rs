@@ -4,7 +4,6 @@ use std::borrow::Cow;
 use std::future::pending;
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use futures_util::FutureExt;
@@ -298,8 +297,6 @@ impl Runner {
         let (id, kind, attempt) =
             (run.task.id.as_str(), run.task.spec.kind.as_str(), run.task.head.failures + 1);
         match ended {
-            // It may have left its work unfinished for that reason.
-            Ok(_) if run.has_seen_deadline.load(Ordering::Relaxed) => time_out(run),
             Ok(Done::Result(result)) => self.outcome_of_result(run, result),
             Ok(Done::Again(_)) if run.task.is_resident() => {
                 Outcome::GiveUp("a resident cannot begin again: let it keep its state".to_owned())

@@ -1,7 +1,6 @@
 //! What a handler gets: a task that it works on.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use ponos_base::time;
@@ -140,7 +139,6 @@ impl Job {
     #[must_use]
     pub fn stop_reason(&self) -> Option<CancelLevel> {
         let is_over = self.time_left() == Some(Duration::ZERO);
-        self.run.has_seen_deadline.fetch_or(is_over, Ordering::Relaxed);
         self.cancellation.level().max(is_over.then_some(CancelLevel::Deadline))
     }
 

@@ -2,7 +2,6 @@
 
 pub(super) mod together;
 
-use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -32,8 +31,6 @@ pub(crate) struct Run {
     /// Counts the clones of its job that the program has.
     pub(super) job_clones: Arc<()>,
     pub(super) busy: OnceLock<Busy>,
-    /// Whether its stop reason has said that its time is over. A handler in Rust can return before the timer interrupts it.
-    pub(super) has_seen_deadline: AtomicBool,
     pub(crate) durable: <Self as DurableHooks>::RunState,
     pub(crate) control: watch::Sender<Control>,
     pub(super) together: Together,
@@ -105,7 +102,6 @@ impl Run {
             call,
             job_clones: Arc::default(),
             busy: OnceLock::new(),
-            has_seen_deadline: AtomicBool::new(false),
             durable: Default::default(),
             control: watch::Sender::default(),
         }
