@@ -1,11 +1,12 @@
 //! Which owners a call can count on. Reads, changes and commands all wait only for owners that keep up with the others.
 
 use super::super::message::Body;
-use super::super::{PartitionId, PeerId};
+use super::super::{AGAIN, PartitionId, PeerId};
 use super::Peer;
 use crate::data::record::Key;
 use crate::liveness::{BEAT, THERE};
 use crate::membership::quorum::{Level, Owners, Peers};
+use crate::membership::view::View;
 use ponos_model::hash::mix;
 
 /// Delays below this many milliseconds count as equal: a healthy process under load has them too.
@@ -49,6 +50,16 @@ impl Peer {
         owners.all().filter(|owner| self.delay(*owner) > longest).collect()
     }
 
+    /// The owners that are asked last to run a command: the slow ones, and those that still lack partitions. Such an owner
+    /// [may not answer](Peer::may_answer), and with a broken link it stays so.
+    pub(super) fn poor_runners(&self, view: &View, owners: &Owners) -> Peers {
+        let lacks_partitions = |owner: &PeerId| {
+            self.liveness.synced(*owner, view.id().ring).is_some_and(|layout| layout < view.oldest().number())
+        };
+        let slow = self.stragglers(owners, AGAIN);
+        owners.all().filter(lacks_partitions).chain(slow.iter().copied()).collect()
+    }
+
     /// Whether most owners have been silent for so long that nobody should wait for them.
     pub(super) fn is_cut_off(&self, owners: &Owners) -> bool {
         let heard = owners.all().filter(|id| self.hears(*id) || self.silence(*id) < 2 * THERE).collect();
@@ -68,3 +79,7 @@ impl Peer {
         !Owners::of(view, self.partition_of(key)).all().any(|owner| self.is_full(owner))
     }
 }
+
+#[cfg(test)]
+#[path = "owners_tests.rs"]
+mod tests;

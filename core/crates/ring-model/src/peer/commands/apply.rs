@@ -75,11 +75,11 @@ impl Peer {
         }
         let partition = self.partition_of(&call.apply.key);
         let owners = self.exact_owners(&call.apply);
-        let stragglers = owners.map(|owners| self.stragglers(&owners, AGAIN)).unwrap_or_default();
+        let asked_last = owners.map(|owners| self.poor_runners(view, &owners)).unwrap_or_default();
         let ranked =
             view.layouts().flat_map(|layout| layout.owners(partition).chain(layout.others(partition)));
-        let prompt = ranked.filter(|peer| !view.lost().contains(peer) && !stragglers.contains(peer));
-        let mut left = prompt.chain(stragglers.iter().copied()).chain([self.me.id]);
+        let prompt = ranked.filter(|peer| !view.lost().contains(peer) && !asked_last.contains(peer));
+        let mut left = prompt.chain(asked_last.iter().copied()).chain([self.me.id]);
         left.find(|peer| self.may_run(*peer) && !call.passed.contains(peer)).ok_or_else(|| {
             let is_any_member_asked = call.passed.iter().any(|peer| view.has(*peer));
             if is_any_member_asked && !call.is_defined { Failure::Undefined } else { Failure::NoMajority }

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use crate::PeerId;
 use crate::commands::command::{Command, Missed, Order, Outcome, Reach};
 use crate::membership::quorum::Owners;
 use crate::message::Body;
 use crate::peer::{Output, Peer};
-use crate::{AGAIN, PeerId};
 
 /// How many commands of others may be here: those that run, and those that wait for that.
 const MOST: usize = 1_024;
@@ -33,8 +33,8 @@ impl Peer {
         }
         let all = Owners::of(&view, partition);
         self.probe(&all, partition);
-        let stragglers = self.stragglers(&all, AGAIN);
-        owners.sort_by_key(|owner| stragglers.contains(owner));
+        let asked_last = self.poor_runners(&view, &all);
+        owners.sort_by_key(|owner| asked_last.contains(owner));
         for owner in command.asks(&owners, now, |owner| self.hears(owner)) {
             self.send(owner, Body::Execute(call, command.order().clone(), command.patience(now)));
         }
