@@ -12,7 +12,7 @@ from programs import INSTALLED, ROOT, build_go
 
 HERE = Path(__file__).resolve().parent
 PEERS = ROOT / "target/peers/postgres"
-NODE_PEERS = ["graphile-worker@0.17.3", "bullmq@6.9.14", "pg@8"]
+NODE_PEERS = ["graphile-worker@0.18.1", "bullmq@6.9.14", "pg@8"]
 
 
 def go(name: str, module: Path, sources: list[str]) -> list[str]:

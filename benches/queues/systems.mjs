@@ -31,9 +31,9 @@ function ours(language) {
 }
 
 function bullmq() {
-  const install = ["install", "--prefix", peers, "--no-audit", "--no-fund", "--loglevel=error", "bullmq@5"];
+  const install = ["install", "--prefix", peers, "--no-audit", "--no-fund", "--loglevel=error"];
   if (!existsSync(join(peers, "node_modules", "bullmq")))
-    execFileSync("npm", install, { stdio: ["ignore", 2, 2] });
+    execFileSync("npm", [...install, "bullmq@6", "ioredis"], { stdio: ["ignore", 2, 2] });
   return node("bullmq", peers);
 }
 

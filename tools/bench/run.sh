@@ -56,7 +56,7 @@ bullmq() {
     if [ -d target/peers/node_modules/bullmq ]; then return; fi
     say "bullmq: installing into target/peers"
     mkdir -p target/peers
-    npm install --prefix target/peers --no-audit --no-fund --loglevel=error bullmq@5
+    npm install --prefix target/peers --no-audit --no-fund --loglevel=error bullmq@6 ioredis
 }
 
 # Each has a folder of its own, because they need different versions of redis-py.
@@ -88,7 +88,7 @@ durable_peers() {
 huey() {
     if [ -d target/peers/huey/huey ]; then return; fi
     say "huey: installing into target/peers/huey"
-    python3 -m pip install --quiet --upgrade --target target/peers/huey huey==3.5.5
+    python3 -m pip install --quiet --upgrade --target target/peers/huey huey==3.6.3
 }
 
 # Without a word for a part all are measured.
