@@ -158,3 +158,47 @@ func TestABadMessageIsNotBlamedOnACallThatEndsMeanwhile(t *testing.T) {
 	})
 	equal(t, errors.Is(err, bad), true)
 }
+
+func TestAnotherWinnerAfterAnInterruptedStepHasNoEffect(t *testing.T) {
+	quiet(t)
+	ctx := background(t, time.Minute)
+	pool := ok(PoolOf(ctx, open(t), "p", JSON[any]()))
+	booked := make(chan string, 2)
+	// The goroutine of the late offer reports only when the other has won.
+	work := func(late string) *Worker {
+		book := func(ctx context.Context, job *Job[any]) (any, error) {
+			reports, decided := make(chan string, 2), make(chan struct{})
+			for _, offer := range []string{"train", "plane"} {
+				go func() {
+					Once(ctx, job, offer, func(context.Context) (any, error) {
+						time.Sleep(decodingTime)
+						return nil, nil
+					})
+					if offer == late {
+						<-decided
+					}
+					reports <- offer
+				}()
+			}
+			winner := <-reports
+			close(decided)
+			<-reports
+			return Once(ctx, job, "book "+winner, func(ctx context.Context) (any, error) {
+				booked <- winner
+				<-ctx.Done()
+				return nil, ctx.Err()
+			})
+		}
+		handlers := map[string]TaskHandler[any]{"book": book}
+		return ok(pool.Work(ctx, handlers, Defaults("book", Workflow()), Grace(time.Millisecond)))
+	}
+	first := work("plane")
+	task := ok(pool.Enqueue(ctx, "book", nil))
+	equal(t, <-booked, "train")
+	check(t, first.Close())
+	defer work("train").Close()
+	for ok(task.Info(ctx)).State != TaskDiverged && len(booked) == 0 {
+		time.Sleep(10 * time.Millisecond)
+	}
+	equal(t, len(booked), 0)
+}

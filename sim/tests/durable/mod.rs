@@ -12,4 +12,5 @@ mod order;
 mod outcomes;
 mod program;
 mod scale;
+mod unfinished_steps;
 mod workflows;

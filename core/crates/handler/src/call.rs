@@ -100,7 +100,8 @@ impl<W: Work> Call<W> {
     /// The interrupt that has come by now. The timer of a time limit may be late, behind a handler that does not yield.
     fn present_interrupt(&self) -> Option<Interrupt> {
         if self.deadline().is_some_and(|deadline| deadline <= time::now()) {
-            self.runtime.pass_time();
+            // Each access does what time has brought.
+            self.with(|_, _| ());
         }
         self.status().interrupt
     }

@@ -136,11 +136,6 @@ impl<W: Work> Runtime<W> {
         self.update(|state| act(&mut state.calls))
     }
 
-    /// Does what time has brought, without waiting for the timers.
-    pub(crate) fn pass_time(&self) {
-        self.update(|_| ());
-    }
-
     /// Work may own anything, so `act` has to return what it removes, to be dropped without the lock.
     pub(crate) fn update<T>(&self, act: impl FnOnce(&mut State<W>) -> T) -> T {
         let mut state = self.state.lock();

@@ -39,11 +39,15 @@ impl Worker {
 }
 
 impl Job {
+    pub(super) fn has_event_loop(&self) -> bool {
+        self.runner.supervisor.durable.rounds.borrow().has_event_loop
+    }
+
     /// Returns when the handler has acted on all that it has got so far.
     pub(super) async fn let_language_run(&self) {
         let runner = &self.runner;
         tokio::task::yield_now().await;
-        if runner.supervisor.durable.rounds.borrow().has_event_loop {
+        if self.has_event_loop() {
             let mut round = 0;
             // A round that has started may be in front of the last outcome.
             runner.supervisor.durable.rounds.send_if_modified(|rounds| {

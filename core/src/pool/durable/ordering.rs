@@ -149,7 +149,7 @@ impl Job {
         self.run.check_alone()?;
         loop {
             // Without an event loop, a handler makes its next call only when it has taken the last outcome.
-            if !self.runner.supervisor.durable.rounds.borrow().has_event_loop {
+            if !self.has_event_loop() {
                 self.run.journal().replay.acknowledge(None);
             }
             self.note_time();

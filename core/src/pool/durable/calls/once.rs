@@ -371,7 +371,12 @@ impl Job {
                 })
                 .await?;
             }
-            None => self.check_total_size(name, 0)?,
+            None => {
+                self.check_total_size(name, 0)?;
+                if self.is_workflow() && !self.has_event_loop() {
+                    self.run.journal().replay.log_beginning(name);
+                }
+            }
         }
         let waiting_for_permit = self.work(name)?;
         self.until_permit().await;

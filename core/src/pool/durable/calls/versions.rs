@@ -144,8 +144,10 @@ impl Job {
         }
         let names = self.names_of(name);
         let journal = self.run.journal();
-        let stored =
-            names.iter().find(|name| journal.get(name).or_else(|| journal.get(&caught_name(name))).is_some());
+        let stored = names.iter().find(|name| {
+            journal.get(name).or_else(|| journal.get(&caught_name(name))).is_some()
+                || journal.replay.unfinished_steps().any(|step| step == *name)
+        });
         stored.map_or_else(|| name.into(), |stored| stored.to_string().into())
     }
 }

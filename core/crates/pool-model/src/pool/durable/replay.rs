@@ -5,6 +5,7 @@
 //! Relies on: the driver stores the [new events](Replay::unstored) before each effect, and lets the language run
 //! between two deliveries.
 
+mod beginnings;
 mod enqueues;
 pub mod events;
 mod failures;
@@ -118,6 +119,7 @@ pub struct Replay {
     failures: failures::Failures,
     new_work: new_work::NewWork,
     turns: turns::Turns,
+    beginnings: beginnings::Beginnings,
 }
 
 impl Replay {
@@ -173,6 +175,7 @@ impl Replay {
         if let Some(start) = first_forgotten {
             replay.log_repair(start, checkpoints);
         }
+        replay.load_beginnings(checkpoints);
         for (name, Stored { checkpoint, .. }) in checkpoints {
             if !replay.recorded.contains_key(name) && may_be_awaited(checkpoint) {
                 replay.arrive(name, checkpoint);
@@ -266,7 +269,8 @@ impl Replay {
 
     /// The encoded number for the checkpoint of a function; empty if its position is not clear yet.
     pub fn predict(&mut self, call: CallId) -> Bytes {
-        if self.predicted.is_some() || !self.ready.is_empty() || !self.unstored().is_empty() {
+        let needs_event = self.logs_beginnings() || !self.unstored().is_empty();
+        if self.predicted.is_some() || !self.ready.is_empty() || needs_event {
             return Bytes::new();
         }
         let is_last_call = self.open.get(&call).is_some_and(|open| open.delivery.name == self.last_begun);
@@ -414,6 +418,7 @@ impl Replay {
         let predicted = self.predicted.filter(|(predicted, _)| *predicted == call).map(|(_, number)| number);
         let Some(mut delivery) = self.withdraw(call) else { return };
         self.is_unsettled = true;
+        self.beginnings.may_have_raced |= !self.open.is_empty();
         self.pass_turns(&delivery);
         if is_turn(&delivery) {
             return self.deliver_turn(delivery);

@@ -86,7 +86,7 @@ impl Journal {
             }
         }
         self.path.new_ways.retain(|name| self.checkpoints.contains_key(name));
-        self.unreached.extend(self.path.new_ways.iter().cloned());
+        self.unreached.extend(self.path.new_ways.iter().chain(self.replay.unfinished_steps()).cloned());
         self.path.unwaived_calls = self.path.cancelled_calls.clone();
         self.path.open.take_if(|open| self.checkpoints.contains_key(&open.name));
         if self.has_acceptance() {
@@ -121,10 +121,11 @@ impl Journal {
     fn lacks_earlier_call(&self) -> bool {
         // A call without a checkpoint, such as a line of the log, may be new at any place of the handler.
         let has_new_outcome = || self.replay.first_new_outcome().is_some_and(|name| self.get(name).is_some());
+        let lacks_step = || self.replay.steps_before_next_outcome().any(|name| self.unreached.contains(name));
         self.path.expects_earlier_calls
             && !self.unreached.is_empty()
             && self.replay.missing_call().is_none()
-            && has_new_outcome()
+            && (has_new_outcome() || lacks_step())
     }
 
     fn has_acceptance(&self) -> bool {
@@ -162,7 +163,8 @@ impl Journal {
     /// race, and its branch need not get to it before the handler ends.
     #[must_use]
     pub fn first_skipped(&self) -> Option<&SmolStr> {
-        self.replay.first_unasked().or_else(|| {
+        let unfinished_step = || self.replay.unfinished_steps().find(|name| self.unreached.contains(*name));
+        self.replay.first_unasked().or_else(unfinished_step).or_else(|| {
             let began = |name: &&SmolStr| self.get(name).map(|stored| stored.checkpoint.began);
             let newest = self.unreached.iter().max_by_key(began)?;
             let delivered = self.checkpoints.iter().filter(|(name, _)| self.replay.has_delivered(name));

@@ -24,6 +24,8 @@ pub enum Marker {
     Unreadable(SmolStr),
     /// A workflow takes the new way at this change of its code, so a replay has to ask for that.
     NewWay(SmolStr),
+    /// A workflow has begun this step after so many deliveries, so a replay has to begin it too.
+    Begun(SmolStr, u64),
 }
 
 impl Marker {
@@ -40,6 +42,10 @@ impl Marker {
             "cancelled call" => fields.next().map(|name| Self::CancelledCall(name.into())),
             "unreadable" => fields.next().map(|name| Self::Unreadable(name.into())),
             "new way" => fields.next().map(|name| Self::NewWay(name.into())),
+            "begun" => {
+                let deliveries = fields.next()?.parse().ok()?;
+                Some(Self::Begun(fields.collect::<Vec<_>>().join("\0").into(), deliveries))
+            }
             _ => None,
         }
     }
@@ -57,6 +63,7 @@ impl Marker {
             Self::CancelledCall(name) => format_smolstr!("\0cancelled call\0{name}"),
             Self::Unreadable(name) => format_smolstr!("\0unreadable\0{name}"),
             Self::NewWay(name) => format_smolstr!("\0new way\0{name}"),
+            Self::Begun(name, deliveries) => format_smolstr!("\0begun\0{deliveries}\0{name}"),
         })
     }
 }

@@ -1,0 +1,162 @@
+//! After a race, a replay has to begin the step that an earlier run has not ended.
+
+use futures_util::future::try_join;
+use ponos::pool::{Job, Pool, ResumeOptions, Task, TaskState};
+use ponos::{Bytes, Result};
+use tokio::time::sleep;
+
+use super::workflows::{World, assert_diverges};
+use crate::lifetimes::{on_each_engine, seconds};
+
+/// Both branches end. The tests change the code that follows, as another winner would.
+async fn race(job: &Job, world: &World) -> Result<()> {
+    try_join(world.step(job, "offer"), world.step(job, "offer too")).await.map(drop)
+}
+
+async fn endless_step(job: &Job, world: &World, name: &str) -> Result<Bytes> {
+    job.once(name, async {
+        world.note(name);
+        std::future::pending().await
+    })
+    .await
+}
+
+async fn hangs_in_shipping(job: Job, world: World) -> Result<Bytes> {
+    race(&job, &world).await?;
+    endless_step(&job, &world, "ship").await
+}
+
+async fn ships(job: Job, world: World) -> Result<Bytes> {
+    race(&job, &world).await?;
+    world.step(&job, "ship").await
+}
+
+async fn refunds(job: Job, world: World) -> Result<Bytes> {
+    race(&job, &world).await?;
+    world.step(&job, "refund").await
+}
+
+/// A task whose worker has ended in the middle of a step.
+async fn interrupted<F>(pool: &Pool, code: fn(Job, World) -> F) -> Result<Task>
+where
+    F: Future<Output = Result<Bytes>> + Send + 'static,
+{
+    let worker = World::default().deploy(pool, code).await?;
+    let task = pool.enqueue("order", "").await?;
+    sleep(seconds(10)).await;
+    worker.close().await;
+    Ok(task)
+}
+
+#[test]
+fn another_step_has_no_effect() {
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let task = interrupted(&pool, hangs_in_shipping).await?;
+        let worker = world.deploy(&pool, refunds).await?;
+        assert_diverges(&task, ["begins \"refund\"", "\"ship\""]).await?;
+        worker.close().await;
+        let _worker = world.deploy(&pool, ships).await?;
+        task.result().await?;
+        assert_eq!(world.effects(), ["ship"]);
+        Ok(())
+    });
+}
+
+#[test]
+fn the_task_does_not_end_without_it() {
+    on_each_engine(0, async |[client, _], _| {
+        let pool = client.pool("p").await?;
+        let task = interrupted(&pool, hangs_in_shipping).await?;
+        let _worker =
+            World::default().deploy(&pool, |job, world| async move { race(&job, &world).await }).await?;
+        assert_diverges(&task, ["it ends", "\"ship\""]).await
+    });
+}
+
+#[test]
+fn an_operator_can_accept_the_other_step() {
+    async fn refunds_and_sleeps(job: Job, world: World) -> Result<()> {
+        refunds(job.clone(), world).await?;
+        job.sleep("pause", seconds(600)).await
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let task = interrupted(&pool, hangs_in_shipping).await?;
+        let _worker = world.deploy(&pool, refunds_and_sleeps).await?;
+        assert_diverges(&task, ["refund", "ship"]).await?;
+        let mut accepting = ResumeOptions::default();
+        accepting.accept_divergence = true;
+        task.resume_with(None, accepting).await?;
+        sleep(seconds(700)).await;
+        assert_eq!((task.info().await?.state, world.effects()), (TaskState::Done, vec!["refund".into()]));
+        Ok(())
+    });
+}
+
+#[test]
+fn a_deploy_can_rename_it() {
+    async fn renamed(job: Job, world: World) -> Result<Bytes> {
+        job.rename("ship", "ship v2")?;
+        race(&job, &world).await?;
+        world.step(&job, "ship v2").await
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let pool = client.pool("p").await?;
+        let task = interrupted(&pool, hangs_in_shipping).await?;
+        let _worker = World::default().deploy(&pool, renamed).await?;
+        sleep(seconds(30)).await;
+        assert_eq!(task.info().await?.state, TaskState::Done, "{:?}", task.why().await);
+        Ok(())
+    });
+}
+
+#[test]
+fn a_step_that_an_operator_has_forgotten_is_not_required() {
+    async fn ships_and_waits(job: Job, world: World) -> Result<Bytes> {
+        ships(job.clone(), world).await?;
+        job.wait("delivered", None).await.map(Option::unwrap_or_default)
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let task = interrupted(&pool, ships_and_waits).await?;
+        task.resume_with(None, ResumeOptions::default().forget_from("ship")).await?;
+        let _worker = world.deploy(&pool, refunds).await?;
+        sleep(seconds(30)).await;
+        assert_eq!((task.info().await?.state, world.effects()), (TaskState::Done, vec!["refund".into()]));
+        Ok(())
+    });
+}
+
+#[test]
+fn a_later_outcome_waits_for_it_and_so_cannot_cancel_its_branch_too_early() {
+    /// The first run goes on before the loser has ended, as in Go. In a replay that branch is slow.
+    async fn order(job: Job, world: World, is_replay: bool) -> Result<Bytes> {
+        let (job, world) = (&job, &world);
+        race(job, world).await?;
+        let loser = async {
+            if is_replay {
+                sleep(seconds(1)).await;
+            }
+            endless_step(job, world, "loser").await
+        };
+        let winner = async {
+            world.step(job, "winner").await?;
+            if is_replay { Ok(Bytes::new()) } else { endless_step(job, world, "ship").await }
+        };
+        tokio::select! {
+            biased;
+            result = loser => result?,
+            result = winner => result?,
+        };
+        world.step(job, "ship").await
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let pool = client.pool("p").await?;
+        let task = interrupted(&pool, |job, world| order(job, world, false)).await?;
+        let _worker = World::default().deploy(&pool, |job, world| order(job, world, true)).await?;
+        sleep(seconds(30)).await;
+        assert_eq!(task.info().await?.state, TaskState::Done, "{:?}", task.why().await);
+        Ok(())
+    });
+}
