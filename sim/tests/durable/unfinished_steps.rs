@@ -1,9 +1,9 @@
-//! After a race, a replay has to begin the step that an earlier run has not ended.
+//! Beside other calls or after a race, a replay has to begin the step that an earlier run has not ended.
 
 use futures_util::future::try_join;
-use ponos::pool::{Job, Pool, ResumeOptions, Task, TaskState};
-use ponos::{Bytes, Result};
-use tokio::time::sleep;
+use ponos::pool::{Job, KindOptions, Pool, ResumeOptions, Task, TaskState};
+use ponos::{Bytes, Error, Result};
+use tokio::time::{sleep, timeout};
 
 use super::workflows::{World, assert_diverges};
 use crate::lifetimes::{on_each_engine, seconds};
@@ -157,6 +157,83 @@ fn a_later_outcome_waits_for_it_and_so_cannot_cancel_its_branch_too_early() {
         let _worker = World::default().deploy(&pool, |job, world| order(job, world, true)).await?;
         sleep(seconds(30)).await;
         assert_eq!(task.info().await?.state, TaskState::Done, "{:?}", task.why().await);
+        Ok(())
+    });
+}
+
+/// Waits for an approval for one second, and leaves that wait open while it escalates.
+async fn approval(job: Job, world: World, hangs: bool) -> Result<Bytes> {
+    world.step(&job, "ask").await?;
+    let mut approved = Box::pin(job.wait("approved", None));
+    if timeout(seconds(1), &mut approved).await.is_ok() {
+        return world.step(&job, "ship").await;
+    }
+    if hangs { endless_step(&job, &world, "escalate").await } else { world.step(&job, "escalate").await }
+}
+
+#[test]
+fn a_timer_of_the_language_wins_again_although_the_signal_has_come_meanwhile() {
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let task = interrupted(&pool, |job, world| approval(job, world, true)).await?;
+        task.signal("approved", "").await?;
+        let _worker = world.deploy(&pool, |job, world| approval(job, world, false)).await?;
+        sleep(seconds(30)).await;
+        assert_eq!((task.info().await?.state, world.effects()), (TaskState::Done, vec!["escalate".into()]));
+        Ok(())
+    });
+}
+
+#[test]
+fn it_is_not_required_after_an_operator_has_forgotten_the_step_before_it() {
+    async fn order(job: Job, world: World) -> Result<Bytes> {
+        if job.once("stock", async { Ok::<_, Error>(Bytes::copy_from_slice(job.payload())) }).await? == "none"
+        {
+            job.sleep("pause", seconds(600)).await?;
+            return world.step(&job, "refund").await;
+        }
+        let both = try_join(endless_step(&job, &world, "pack"), endless_step(&job, &world, "label"));
+        both.await.map(|(packed, _)| packed)
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let limited = KindOptions::default().workflow().retries(0).time_limit(seconds(5));
+        let worker = World::default().deploy_with(&pool, limited, order).await?;
+        let task = pool.enqueue("order", "").await?;
+        task.result().await.unwrap_err();
+        worker.close().await;
+        task.resume_with(Some("none".into()), ResumeOptions::default().forget("stock")).await?;
+        let _worker = world.deploy(&pool, order).await?;
+        sleep(seconds(700)).await;
+        assert_eq!((task.info().await?.state, world.effects()), (TaskState::Done, vec!["refund".into()]));
+        Ok(())
+    });
+}
+
+#[test]
+fn the_loser_of_a_race_runs_again_if_its_forgotten_winner_is_slower_now() {
+    /// With a payload, the first offer is slow.
+    async fn order(job: Job, world: World) -> Result<Bytes> {
+        let offer = job.once("offer", async {
+            world.note("offer");
+            sleep(seconds(if job.payload().is_empty() { 0 } else { 20 })).await;
+            Ok::<_, Error>(Bytes::new())
+        });
+        tokio::select! {
+            biased;
+            result = offer => result?,
+            result = world.step(&job, "other offer") => result?,
+        };
+        job.wait("delivered", None).await.map(Option::unwrap_or_default)
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let task = interrupted(&pool, order).await?;
+        task.resume_with(Some("slow".into()), ResumeOptions::default().forget("offer")).await?;
+        let _worker = world.deploy(&pool, order).await?;
+        sleep(seconds(60)).await;
+        assert_eq!(world.effects(), ["offer", "other offer"]);
+        assert_eq!(task.info().await?.state, TaskState::Waiting);
         Ok(())
     });
 }

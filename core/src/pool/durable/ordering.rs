@@ -157,8 +157,8 @@ impl Job {
             let call = OpenCall { job: self, state: CallState { id, began: time::now() } };
             self.run.durable.wakers.order.notify_one();
             match recorded {
-                Some(Delivery { end: CallEnd::Abandoned, open_ms, .. }) => {
-                    self.until_cancelled_again(name, open_ms).await?;
+                Some(cancel) if cancel.end == CallEnd::Abandoned => {
+                    self.until_cancelled_again(&cancel).await?;
                 }
                 _ => return Ok((call, recorded)),
             }
@@ -167,9 +167,11 @@ impl Job {
     }
 
     /// A call that an earlier run has cancelled gets no answer, so that this run cancels it too. If this returns, the
-    /// code has changed.
+    /// code has changed, or the winner of its race runs again.
     #[boxed]
-    async fn until_cancelled_again(&self, name: &str, open_ms: u64) -> Result<()> {
+    async fn until_cancelled_again(&self, cancel: &Delivery) -> Result<()> {
+        let Delivery { name, open_ms, .. } = cancel;
+        let is_required = !self.run.journal().replay.is_optional(cancel);
         let _no_suspension = self.work(name)?;
         let mut waited_ms = 0;
         while waited_ms < open_ms + PASS_OVER_MS {
@@ -181,11 +183,11 @@ impl Job {
             let is_replaying = journal.replay.ends() != ends && !journal.replay.is_live();
             waited_ms = if is_replaying { 0 } else { waited_ms + TICK_MS };
         }
-        if self.is_workflow() {
+        if self.is_workflow() && is_required {
             self.diverge_at(&format!("waits for {}", quoted(name)));
             return self.check_awake();
         }
-        self.run.journal().replay.log(Event::Retried(name.into()));
+        self.run.journal().replay.log(Event::Retried(name.clone()));
         Ok(())
     }
 

@@ -269,7 +269,7 @@ impl Replay {
 
     /// The encoded number for the checkpoint of a function; empty if its position is not clear yet.
     pub fn predict(&mut self, call: CallId) -> Bytes {
-        let needs_event = self.logs_beginnings() || !self.unstored().is_empty();
+        let needs_event = self.has_logged_beginning(&self.last_begun) || !self.unstored().is_empty();
         if self.predicted.is_some() || !self.ready.is_empty() || needs_event {
             return Bytes::new();
         }
@@ -362,6 +362,12 @@ impl Replay {
     #[must_use]
     pub fn has_recorded(&self, name: &str) -> bool {
         self.recorded.get(name).is_some_and(|left| !left.is_empty())
+    }
+
+    /// Whether a recorded delivery lies behind a repair or a retry, so that this run need not repeat it.
+    #[must_use]
+    pub fn is_optional(&self, delivery: &Delivery) -> bool {
+        self.optional.contains(&(Rank::Recorded { number: delivery.number }, delivery.name.clone()))
     }
 
     /// Whether the next recorded end of a call with this name is the task's cancel.

@@ -1,14 +1,14 @@
 //! The steps that an earlier run has begun and not ended.
 //!
-//! A step has no checkpoint until it ends. So a replay could take another path after a crash, and both paths would have an effect. With
-//! threads that needs no mistake in the code: a slow thread changes the winner of a race. So after parallel calls, a run on threads
-//! logs that it begins a step. That costs a write, which other runs save.
+//! A step has no checkpoint until it ends. So a replay could take another path after a crash, and both paths would have an effect. That
+//! needs no mistake in the code: a timer of the language has won against a call that is still open, or a slow thread changes the winner
+//! of a race. In those two situations a workflow logs that it begins a step. That costs a write, which steps in a row save.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use smol_str::SmolStr;
 
-use super::events::Event;
+use super::events::{DeliveryRange, Event};
 use super::markers::Marker;
 use super::{Rank, Replay};
 use crate::pool::checkpoint::Stored;
@@ -17,8 +17,8 @@ use crate::pool::checkpoint::Stored;
 pub(super) struct Beginnings {
     /// Whether a call has ended while another was open.
     pub(super) may_have_raced: bool,
-    /// Whether this run has got to a step that needs a [`Marker::Begun`].
-    are_logged: bool,
+    /// The steps for which this run has logged a [`Marker::Begun`].
+    logged: BTreeSet<SmolStr>,
     /// The steps of earlier runs, each with the number of deliveries before it.
     unfinished: BTreeMap<SmolStr, u64>,
 }
@@ -34,24 +34,30 @@ impl Replay {
                     unfinished.insert(name, deliveries);
                 }
                 // The path from here on may not lead there.
-                (_, Some(Marker::Repaired(_) | Marker::Postponed)) => unfinished.clear(),
+                (Event::PassedOver(_), _) | (_, Some(Marker::Postponed)) => unfinished.clear(),
                 _ => {}
             }
         }
         unfinished.retain(|name, _| !checkpoints.contains_key(name));
+        // An operator has deleted the last steps before one of them, whose numbers were only in their checkpoints.
+        if unfinished.values().any(|deliveries| *deliveries > self.last_number) {
+            unfinished.clear();
+            let end = self.last_number + 1;
+            self.events.push(Event::PassedOver(DeliveryRange { start: end, end }));
+        }
     }
 
-    /// A workflow on threads is about to run the function of a step that has no checkpoint.
-    pub fn log_beginning(&mut self, name: &str) {
-        if self.beginnings.may_have_raced {
-            self.beginnings.are_logged = true;
+    /// A workflow is about to run the function of an open call that has no checkpoint.
+    pub fn log_beginning(&mut self, name: &str, has_threads: bool) {
+        if self.open.len() > 1 || (has_threads && self.beginnings.may_have_raced) {
+            self.beginnings.logged.insert(name.into());
             self.events.push(Marker::Begun(name.into(), self.last_number).event());
         }
     }
 
-    /// If so, the ends of steps have to be logged too. Otherwise a step would seem unfinished when an operator deletes its checkpoint.
-    pub(super) const fn logs_beginnings(&self) -> bool {
-        self.beginnings.are_logged
+    /// If so, its end has to be logged too. Otherwise the step would seem unfinished when an operator deletes its checkpoint.
+    pub(super) fn has_logged_beginning(&self, name: &str) -> bool {
+        self.beginnings.logged.contains(name) || self.beginnings.unfinished.contains_key(name)
     }
 
     /// The steps that an earlier run has begun and not ended.
