@@ -429,21 +429,20 @@ impl Replay {
         if is_turn(&delivery) {
             return self.deliver_turn(delivery);
         }
-        self.lone_delivery = self.open.is_empty().then(|| LoneDelivery {
-            name: delivery.name.clone(),
-            is_of_function,
-            is_taken: false,
-        });
         let is_recorded = delivery.number > 0;
+        if !is_recorded && self.last_begun != delivery.name {
+            delivery.after = self.last_begun.clone();
+        }
+        // Another branch has no open call between the start of a child and the wait for it.
+        let is_alone = self.open.is_empty() && delivery.after.is_empty();
+        self.lone_delivery =
+            is_alone.then(|| LoneDelivery { name: delivery.name.clone(), is_of_function, is_taken: false });
         if is_recorded {
             return self.failures.note(&delivery);
         }
         self.is_live = true;
         self.last_number += 1;
         delivery.number = self.last_number;
-        if self.last_begun != delivery.name {
-            delivery.after = self.last_begun.clone();
-        }
         self.failures.note(&delivery);
         let is_as_predicted = predicted == Some(delivery.number)
             && delivery.after.is_empty()

@@ -170,3 +170,22 @@ fn new_names_alone_are_no_progress() {
         task.store(&mut run);
     }
 }
+
+#[test]
+fn a_branch_between_the_start_of_its_child_and_the_wait_for_it_does_not_overtake() {
+    let (mut task, mut run) = <(Task, Replay)>::default();
+    let calls = ["signal", "child"].map(|name| (run.begin(name).0, name));
+    for (call, name) in calls {
+        task.end(&mut run, call, name, CallEnd::Outcome);
+    }
+    task.store(&mut run);
+    let mut run = task.run();
+    let signal = ask(&mut run, "signal", 0);
+    run.note_call("child");
+    assert_eq!(run.next(), Next::Deliver(signal));
+    run.deliver(signal, false);
+    // A thread takes its next call for a sign that it has the last outcome.
+    run.acknowledge(None);
+    ask(&mut run, "child", 0);
+    assert_eq!(run.next(), Next::Settle);
+}
