@@ -64,7 +64,7 @@ test("names of 60 characters are whole on each page, and the error of a dead tas
   await pool.schedule(`nightly ${IMPORTS[2]}`, IMPORTS[2], call(), { cron: "0 3 * * *" });
   await pool.limitKind(BROADCAST, { running: 4 });
   const page = await visit(t, client, {}, LAPTOP);
-  // "100 min ago" is as wide as a time gets.
+  // The page then shows a wide time, "100 min ago", however fast the test runs.
   await page.clock.setFixedTime(Date.now() + 6_000_000);
   for (const [path, card, kind] of [
     ["pool", "Kinds", IMAGES[1]],
