@@ -167,9 +167,10 @@ fn their_python(root: &Path, folder: &str, name: &'static str) -> Peer {
 
 /// Durable functions. Each program starts the server that it needs.
 fn durable(root: &Path) -> Vec<Peer> {
+    let on_postgres = ["with_ponos.py", "--declared", "--engine", "postgres"];
     vec![
-        our_python(root, "durable", "ponos python", &["with_ponos.py"]),
-        our_python(root, "durable", "ponos python, postgres", &["with_ponos.py", "--engine", "postgres"]),
+        our_python(root, "durable", "ponos python", &["with_ponos.py", "--declared"]),
+        our_python(root, "durable", "ponos python, postgres", &on_postgres),
         our_python(root, "durable", "ponos output", &["output.py"]),
         our_python(root, "durable", "ponos output, postgres", &["output.py", "--engine", "postgres"]),
         their_python(root, "durable", "temporal"),
