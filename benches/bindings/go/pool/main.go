@@ -37,7 +37,7 @@ func run(ctx context.Context, url string) error {
 		return err
 	}
 	defer client.Close()
-	pool, err := client.Pool(ctx, "go")
+	pool, err := client.Pool(ctx, "go", ponos.Slots(128))
 	if err != nil {
 		return err
 	}
@@ -69,7 +69,8 @@ func run(ctx context.Context, url string) error {
 		return nil, nil
 	}
 	start = time.Now()
-	worker, err := pool.Work(ctx, map[string]ponos.TaskHandler[[]byte]{"work": work}, ponos.Concurrency(callers))
+	// The pool keeps 1,280 finished tasks, and then deletes one for each that ends.
+	worker, err := pool.Work(ctx, map[string]ponos.TaskHandler[[]byte]{"work": work}, ponos.Concurrency(callers), ponos.KeepDone(10))
 	if err != nil {
 		return err
 	}
