@@ -9,7 +9,7 @@ from pathlib import Path
 import counters
 from programs import first_line, running
 
-SCRIPT_COMMANDS = ("evalsha", "eval")
+SCRIPT_COMMANDS = ("evalsha", "eval", "fcall")
 
 
 @dataclass
