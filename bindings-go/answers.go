@@ -104,7 +104,7 @@ func dispatch(batch []byte) {
 		c := cgo.Handle(a.rawU64()).Value().(*call)
 		c.answer = answer{append(c.room[:0], a.take(int(a.rawU64()))...)}
 		if c.order != nil {
-			c.order.enter()
+			c.order.enterLate()
 		}
 		// One signal, and nothing after it: from then on the call may be another's.
 		if c.then != nil {

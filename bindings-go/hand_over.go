@@ -4,7 +4,8 @@ package ponos
 
 // Returns the calls of a job in the order in which the core has answered them, so that a race has one winner in all runs.
 //
-// The core leaves a millisecond between two outcomes. A goroutine may need longer to wake up, or to decode its value.
+// The core leaves a millisecond between two outcomes. A goroutine may need longer to wake up, to decode its value, or to get a
+// processor for acting on it.
 
 import (
 	"cmp"
@@ -26,7 +27,8 @@ type handOverQueue struct {
 	submitting sync.Mutex
 
 	sync.Mutex
-	calls []*handOver
+	calls  []*handOver
+	acting threadMark // where the last outcome has returned
 }
 
 // handOver is the context of a call that returns in order. It serves one call at a time.
@@ -44,10 +46,19 @@ func (h *handle) inOrder(ctx context.Context) *handOver {
 	if ctx == nil {
 		panic("ponos: nil Context")
 	}
-	return &handOver{Context: ctx, queue: &cmp.Or(h, &nothing).ofJob.handOvers}
+	queue := &cmp.Or(h, &nothing).ofJob.handOvers
+	queue.actingElsewhere() // so a goroutine never waits for its own last outcome
+	return &handOver{Context: ctx, queue: queue}
 }
 
-// enter notes that the call has its answer. It waits for no other call, so the goroutine that takes all answers can do it.
+// enterLate is enter for the goroutine that takes all answers. A call that is in the core may have an earlier answer already.
+func (o *handOver) enterLate() {
+	o.queue.submitting.Lock()
+	defer o.queue.submitting.Unlock()
+	o.enter()
+}
+
+// enter notes that the call has its answer. Its caller holds submitting.
 func (o *handOver) enter() {
 	o.queue.Lock()
 	defer o.queue.Unlock()
@@ -57,16 +68,23 @@ func (o *handOver) enter() {
 }
 
 // end waits for the calls that were answered earlier, and then lets later ones return.
-func (o *handOver) end() { o.endAfter(0) }
+func (o *handOver) end() {
+	if o.isQueued {
+		o.untilTurn(0)
+		o.leave(false)
+	}
+}
 
 // endOutcome is end for the outcome of a step or a wait. Other answers may come by the thousand, so they get no pause.
-func (o *handOver) endOutcome() { o.endAfter(outcomePause) }
-
-func (o *handOver) endAfter(pause time.Duration) {
-	if !o.isQueued {
-		return
+func (o *handOver) endOutcome() {
+	if o.isQueued {
+		o.untilTurn(outcomePause)
+		o.queue.actingElsewhere().untilRun()
+		o.leave(true)
 	}
-	defer o.leave()
+}
+
+func (o *handOver) untilTurn(pause time.Duration) {
 	if !o.isBehind {
 		return
 	}
@@ -89,14 +107,28 @@ func (o *handOver) nextTurn() <-chan struct{} {
 	return turn
 }
 
-func (o *handOver) leave() {
+func (o *handOver) leave(isOutcome bool) {
 	o.queue.Lock()
 	defer o.queue.Unlock()
+	// The goroutine may have changed its thread while it waited for the lock.
+	if isOutcome {
+		o.queue.acting = markOf(currentThread())
+	}
 	o.isQueued = false
 	o.turn = nil
 	at := slices.Index(o.queue.calls, o)
 	o.queue.calls = slices.Delete(o.queue.calls, at, at+1)
 	o.queue.wakeFirst()
+}
+
+// actingElsewhere returns the mark of the last outcome. It forgets one of the caller's thread, whose goroutine has acted.
+func (q *handOverQueue) actingElsewhere() threadMark {
+	q.Lock()
+	defer q.Unlock()
+	if q.acting.thread != nil && q.acting.thread == currentThread() {
+		q.acting = threadMark{}
+	}
+	return q.acting
 }
 
 func (q *handOverQueue) wakeFirst() {

@@ -3,6 +3,7 @@ package ponos
 import (
 	"context"
 	"errors"
+	"runtime"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -52,10 +53,10 @@ func winnersOf(t *testing.T, first, second racer) [2]string {
 		return nil, job.Postpone(time.Millisecond)
 	}
 	child := func(context.Context, *Job[any]) (any, error) { return largeValue{}, nil }
-	ok(pool.Work(ctx, map[string]TaskHandler[any]{"race": race, "child": child}, Defaults("race", Workflow())))
 	task := ok(pool.Enqueue(ctx, "race", nil))
 	check(t, task.Signal(ctx, "signal", largeValue{}))
 	check(t, task.Notify(ctx, "mailbox", largeValue{}))
+	ok(pool.Work(ctx, map[string]TaskHandler[any]{"race": race, "child": child}, Defaults("race", Workflow())))
 	ok(task.Result(ctx))
 	return [2]string{<-winners, <-winners}
 }
@@ -98,6 +99,36 @@ func TestAValueThatIsSlowToDecodeWinsItsRaceAgain(t *testing.T) {
 			})
 		}
 	}
+}
+
+// heldThread wants to run, and gets a processor when it was asked so many times for its time.
+type heldThread struct{ looksLeft atomic.Int32 }
+
+func (*heldThread) isRunnable() bool { return true }
+
+func (h *heldThread) processorTime() (time.Duration, bool) {
+	if h.looksLeft.Add(-1) > 0 {
+		return 0, true
+	}
+	return threadShare, true
+}
+
+func TestAnOutcomeWaitsUntilTheThreadOfTheLastOneHasRun(t *testing.T) {
+	ctx := background(t, time.Minute)
+	pool := ok(PoolOf(ctx, open(t), "p", JSON[int32]()))
+	handler := func(ctx context.Context, job *Job[int32]) (int32, error) {
+		var held heldThread
+		held.looksLeft.Store(5)
+		queue := &job.handle.ofJob.handOvers
+		queue.acting = threadMark{thread: &held}
+		_, err := Once(ctx, job, "next", func(context.Context) (int32, error) { return 0, nil })
+		if runtime.GOOS == "linux" && queue.acting.thread == nil || queue.acting.thread == thread(&held) {
+			err = errors.New("the outcome has not marked its own thread")
+		}
+		return held.looksLeft.Load(), err
+	}
+	ok(pool.Work(ctx, map[string]TaskHandler[int32]{"k": handler}))
+	equal(t, ok(ok(pool.Enqueue(ctx, "k", 0, Retries(0))).Result(ctx)), 0)
 }
 
 // whileDecoding is called by the decoder of a hookedValue.

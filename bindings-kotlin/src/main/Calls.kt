@@ -38,12 +38,12 @@ internal suspend fun Handle.call(operation: String, vararg arguments: Any?): Any
     try {
         // An enqueue yields afterwards: the coroutine that runs in its place may end the JVM.
         if (isEnqueue) currentCoroutineContext().ensureActive() else cooperate()
+        val handOver = currentCoroutineContext()[HandOver]
         when (currentCoroutineContext()[ContinuationInterceptor]) {
             // Such a coroutine would continue on the thread that wakes all callers, and might block it.
-            null, Dispatchers.Unconfined -> withContext(Dispatchers.IO) { call.complete() }
+            null, Dispatchers.Unconfined -> withContext(Dispatchers.IO) { call.complete(handOver) }
 
-            // An enqueue suspends once more, so it takes its position in the order after that.
-            else -> call.complete(currentCoroutineContext()[HandOver].takeUnless { isEnqueue })
+            else -> call.complete(handOver)
         }
         if (isEnqueue) cooperate()
     } catch (cancelled: CancellationException) {

@@ -2,11 +2,19 @@
 
 package ponos
 
+import kotlinx.coroutines.ThreadContextElement
 import kotlinx.coroutines.currentCoroutineContext
 import kotlin.coroutines.AbstractCoroutineContextElement
 import kotlin.coroutines.CoroutineContext
 
-internal class CurrentJob(val handle: Handle) : AbstractCoroutineContextElement(CurrentJob) {
+internal class CurrentJob(val handle: Handle) :
+    AbstractCoroutineContextElement(CurrentJob),
+    ThreadContextElement<Unit> {
+    override fun updateThreadContext(context: CoroutineContext): Unit = Unit
+
+    /** The coroutine has suspended or ended. */
+    override fun restoreThreadContext(context: CoroutineContext, oldState: Unit): Unit = noteActed()
+
     companion object Key : CoroutineContext.Key<CurrentJob>
 }
 

@@ -20,7 +20,7 @@ private const val WAITS_PER_MS = 50
 /** Does an operation in which the task may be suspended, and reads its answer. */
 internal suspend fun <R> Handle.waitFor(operation: String, name: String, vararg arguments: Any?, read: (Any?) -> R): R {
     val handOver = HandOver(this)
-    return endAfter(handOver::endOutcome) {
+    return endAfter({ handOver.endOutcome() }) {
         read(errors.noting(name) { branches.waiting { handOver.answered { call(operation, name, *arguments) } } })
     }
 }

@@ -22,7 +22,7 @@ private const val MAX_FAILURE = 16_384
 
 /** The core limits how many handlers run. Each may block a thread, so the 64 of `Dispatchers.IO` are too few. */
 @OptIn(ExperimentalCoroutinesApi::class) // stable from coroutines 1.9 on
-private val handlerThreads: CoroutineContext = Dispatchers.IO.limitedParallelism(100_000)
+internal val handlerThreads: CoroutineContext = Dispatchers.IO.limitedParallelism(100_000)
 
 /** Starts a coroutine for each task or event, cancels it when the core says so, and reports how it has ended. */
 private class HandlerLoop<G>(

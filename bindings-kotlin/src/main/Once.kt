@@ -131,7 +131,7 @@ private class OnceCall<R : Any>(
 
     suspend fun result(): R = result(codec::read)
 
-    suspend fun <V> result(decode: (ByteArray) -> V): V = endAfter(handOver::endOutcome) {
+    suspend fun <V> result(decode: (ByteArray) -> V): V = endAfter({ handOver.endOutcome() }) {
         val stored = stored()
         handle.readStored(name) { decode(stored) }
     }

@@ -3,8 +3,6 @@ package ponos
 import kotlinx.coroutines.Job
 import java.lang.ref.Cleaner
 import java.lang.ref.Reference
-import java.util.concurrent.Semaphore
-import java.util.concurrent.atomic.AtomicReference
 
 private val cleaner: Cleaner = Cleaner.create()
 
@@ -23,12 +21,10 @@ internal class Handle(val number: ULong) {
     /** Of a job: the coroutine of its handler. */
     @Volatile var handler: Job? = null
 
-    /** Of a job: its open waits, and the errors of its calls. */
+    /** Of a job: its open waits, and the errors and the order of its calls. */
     val branches: HandlerBranches by lazy { HandlerBranches(this) }
     val errors: CallErrors by lazy { CallErrors(this) }
-
-    /** Of a job: the call that was answered last. See [HandOver]. */
-    val lastAnswered: AtomicReference<Semaphore?> = AtomicReference()
+    val handOvers: HandOverQueue by lazy { HandOverQueue() }
 
     val name: String by lazy { keeping(this) { ponos.ffi.name(number) } }
 

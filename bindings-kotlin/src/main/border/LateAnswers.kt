@@ -11,9 +11,12 @@ private const val BATCH_BYTES = 256 * 1024
 
 /** Brings the answers of calls that had to wait to their callers, who unpack them. */
 internal object LateAnswers {
-    private val expected: MutableMap<Long, CompletableDeferred<ByteArray>> = ConcurrentHashMap()
+    private class Caller(val answer: CompletableDeferred<ByteArray>, val handOver: HandOver?)
 
-    fun expect(call: Long): Deferred<ByteArray> = CompletableDeferred<ByteArray>().also { expected[call] = it }
+    private val expected: MutableMap<Long, Caller> = ConcurrentHashMap()
+
+    fun expect(call: Long, handOver: HandOver?): Deferred<ByteArray> =
+        CompletableDeferred<ByteArray>().also { expected[call] = Caller(it, handOver) }
 
     fun forget(call: Long) {
         expected.remove(call)
@@ -35,7 +38,10 @@ internal object LateAnswers {
         val end = batch.position() + length
         try {
             val answer = runCatching { batch.readBytes(length) }
-            expected[call]?.completeWith(answer)
+            val caller = expected[call]
+            // The threads of the callers wake up in any order.
+            runCatching { caller?.handOver?.enter() }
+            caller?.answer?.completeWith(answer)
         } catch (error: Throwable) {
             Log.write(Level.ERROR, error) { "a caller cannot be resumed" }
         }

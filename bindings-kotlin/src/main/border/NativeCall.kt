@@ -48,9 +48,9 @@ internal class NativeCall(private val on: Handle, val operation: String, private
     }
 
     /** Begins the call, and waits for its answer. */
-    suspend fun complete(handOver: HandOver? = null) {
+    suspend fun complete(handOver: HandOver?) {
         // This comes first, because the answer may arrive before submit returns.
-        val answer = LateAnswers.expect(number)
+        val answer = LateAnswers.expect(number, handOver)
         late = answer
         try {
             val isAnswered = handOver?.submit(this) ?: submit()
