@@ -1,10 +1,18 @@
 package tests
 
 import kotlinx.coroutines.CompletableDeferred
+import kotlinx.coroutines.CoroutineStart
+import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.asContextElement
 import kotlinx.coroutines.asCoroutineDispatcher
+import kotlinx.coroutines.async
+import kotlinx.coroutines.awaitAll
 import kotlinx.coroutines.channels.Channel
 import kotlinx.coroutines.coroutineScope
+import kotlinx.coroutines.delay
 import kotlinx.coroutines.launch
+import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.withContext
 import kotlinx.serialization.Serializable
 import kotlinx.serialization.json.JsonElement
 import org.junit.jupiter.api.Tag
@@ -13,7 +21,10 @@ import ponos.*
 import java.util.concurrent.ConcurrentLinkedQueue
 import java.util.concurrent.CountDownLatch
 import java.util.concurrent.Executor
+import java.util.concurrent.atomic.AtomicInteger
 import kotlin.concurrent.thread
+import kotlin.coroutines.CoroutineContext
+import kotlin.coroutines.EmptyCoroutineContext
 import kotlin.test.*
 import kotlin.time.Duration.Companion.milliseconds
 
@@ -83,9 +94,73 @@ class HandOverTest {
         { it.once<Int>("late") { 2 } },
     )
 
-    private fun runOnce(handler: Racer) = story { client ->
+    @Test
+    fun `a branch that reports through another coroutine wins its race again`() = assertWinsAgain(
+        { job ->
+            coroutineScope {
+                val hasResult = CompletableDeferred<Int>()
+                launch(start = CoroutineStart.UNDISPATCHED) {
+                    hasResult.await()
+                    Thread.sleep(20)
+                }
+                hasResult.complete(job.once<Int>("early") { 1 })
+            }
+        },
+        { it.once<Int>("late") { 2 } },
+    )
+
+    @Test
+    fun `the winner of a race waits in a replay for a loser that is slow to begin`() = story { client ->
         val pool = client.pool("p", Codec.json<JsonElement>())
-        pool.work {
+        val runs = AtomicInteger()
+        pool.work(defaults = mapOf(race.name to KindOptions(workflow = true))) {
+            on(race) { job ->
+                val isReplay = runs.incrementAndGet() > 1
+                val hasBegun = CompletableDeferred<Unit>()
+                val hasLost = CompletableDeferred<Unit>()
+                coroutineScope {
+                    val loser = launch {
+                        if (isReplay) delay(50)
+                        job.once<Unit>("loser") {
+                            hasBegun.complete(Unit)
+                            hasLost.await()
+                        }
+                    }
+                    if (!isReplay) hasBegun.await()
+                    job.once<Unit>("winner") {}
+                    // The first run is too late to cancel it.
+                    if (isReplay) loser.cancel() else hasLost.complete(Unit)
+                }
+                job.now("end")
+                if (!isReplay) job.postpone(1.milliseconds)
+                runs.get()
+            }
+        }
+        assertEquals(2, pool.enqueue(race, "").result())
+    }
+
+    @Test
+    fun `a thread-local value ends with its block, also around a call of the job`() {
+        val local = ThreadLocal<String?>()
+        val seen = mutableListOf<String?>()
+        runOnce { job ->
+            repeat(5) { round ->
+                withContext(local.asContextElement("inner")) { job.once<Unit>("step $round") { delay(1) } }
+                seen.add(local.get())
+            }
+        }
+        assertEquals(List<String?>(5) { null }, seen.toList())
+    }
+
+    @Test
+    fun `an unconfined handler may block its thread`() = runOnce(Dispatchers.Unconfined) { job ->
+        val slept = runBlocking { List(2) { async { job.sleep("pause $it", 1.milliseconds) } }.awaitAll() }
+        assertEquals(2, slept.size)
+    }
+
+    private fun runOnce(context: CoroutineContext = EmptyCoroutineContext, handler: Racer) = story { client ->
+        val pool = client.pool("p", Codec.json<JsonElement>())
+        pool.work(context = context) {
             on(race) { job ->
                 handler(job)
                 0

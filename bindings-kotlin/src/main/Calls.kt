@@ -15,6 +15,7 @@ import kotlin.coroutines.CoroutineContext
 import kotlin.coroutines.cancellation.CancellationException
 import kotlin.coroutines.intrinsics.startCoroutineUninterceptedOrReturn
 import kotlin.coroutines.intrinsics.suspendCoroutineUninterceptedOrReturn
+import kotlin.coroutines.jvm.internal.CoroutineStackFrame
 
 /** How long a thread may work on calls that are ready at once, before its other coroutines run. */
 private const val TURN_NANOS = 5_000_000L
@@ -73,8 +74,19 @@ internal suspend fun cooperate() {
 /** Unlike `withContext`, it neither drops the result of a function that has ended in spite of a cancellation, nor copies its error. */
 internal suspend fun <R> withElement(element: CoroutineContext.Element, run: suspend () -> R): R =
     suspendCoroutineUninterceptedOrReturn { caller ->
-        run.startCoroutineUninterceptedOrReturn(Continuation(caller.context + element, caller::resumeWith))
+        run.startCoroutineUninterceptedOrReturn(ReturnTo(caller, caller.context + element))
     }
+
+/** It is a frame of the stack, because a `withContext` further up has to be found to restore its thread-local values. */
+private class ReturnTo<R>(private val caller: Continuation<R>, override val context: CoroutineContext) :
+    Continuation<R>,
+    CoroutineStackFrame {
+    override val callerFrame: CoroutineStackFrame? get() = caller as? CoroutineStackFrame
+
+    override fun getStackTraceElement(): StackTraceElement? = null
+
+    override fun resumeWith(result: Result<R>): Unit = caller.resumeWith(result)
+}
 
 internal fun keptUntilClosed(handle: Handle): Handle = handle.also(connections::add)
 

@@ -5,6 +5,7 @@ package ponos
 import kotlinx.coroutines.ThreadContextElement
 import kotlinx.coroutines.currentCoroutineContext
 import kotlin.coroutines.AbstractCoroutineContextElement
+import kotlin.coroutines.ContinuationInterceptor
 import kotlin.coroutines.CoroutineContext
 
 internal class CurrentJob(val handle: Handle) :
@@ -12,8 +13,10 @@ internal class CurrentJob(val handle: Handle) :
     ThreadContextElement<Unit> {
     override fun updateThreadContext(context: CoroutineContext): Unit = Unit
 
-    /** The coroutine has suspended or ended. */
-    override fun restoreThreadContext(context: CoroutineContext, oldState: Unit): Unit = noteActed()
+    /** It is also called at the end of a `withContext`, so a dispatcher that knows better is left to report. */
+    override fun restoreThreadContext(context: CoroutineContext, oldState: Unit) {
+        if (context[ContinuationInterceptor] !== HandlerDispatcher) Acting.noteSuspension()
+    }
 
     companion object Key : CoroutineContext.Key<CurrentJob>
 }

@@ -1,7 +1,7 @@
 // Returns the calls of a job in the order of their answers, so that a race has one winner in all runs.
 //
 // The core leaves a millisecond between two outcomes. A coroutine may need longer to get a thread, to decode its value,
-// or to act on it. It has acted when it suspends, ends, or makes its next call.
+// or to act on it.
 
 package ponos
 
@@ -28,16 +28,6 @@ private val MAX_TURN_WAIT: Duration = 3.seconds
 /** Bounds the sum of a run's waits for coroutines to act, so that those with blocking work still run in parallel. */
 private val MAX_ACTING_WAITS: Duration = 500.milliseconds
 
-/** Completes when the coroutine on this thread has acted on its outcome. */
-private val actingOnThread: ThreadLocal<CompletableJob?> = ThreadLocal()
-
-/** Notes that the coroutine on this thread has acted on its outcome, if it has got one. */
-internal fun noteActed() {
-    val acting = actingOnThread.get() ?: return
-    actingOnThread.set(null)
-    acting.complete()
-}
-
 /** The order of the calls of one job. */
 internal class HandOverQueue {
     /** Completes when the call that was answered last has returned. The lock of the queue guards it. */
@@ -50,9 +40,8 @@ internal class HandOverQueue {
     /** Whether the next outcome has to wait for the coroutine that has got the last one. */
     val isActing: Boolean get() = acting?.isActive == true && actingWaits < MAX_ACTING_WAITS
 
-    fun beginActing() {
-        noteActed()
-        acting = Job().also(actingOnThread::set)
+    fun beginActing(handler: CurrentJob) {
+        acting = Acting.begin(handler)
     }
 
     suspend fun untilActed() {
@@ -71,7 +60,7 @@ internal class HandOver(job: Handle) : AbstractCoroutineContextElement(HandOver)
 
     /** Runs a block that does one operation of the job. */
     suspend fun <R> answered(call: suspend () -> R): R {
-        noteActed()
+        Acting.noteCall()
         end()
         return withElement(this, call)
     }
@@ -102,8 +91,8 @@ internal class HandOver(job: Handle) : AbstractCoroutineContextElement(HandOver)
                 LockSupport.parkNanos(OUTCOME_PAUSE.inWholeNanoseconds)
             }
         }
-        // Only this element tells when a coroutine leaves its thread.
-        if (currentCoroutineContext()[CurrentJob] != null) queue.beginActing()
+        // Of a coroutine outside the handler, nothing tells when it suspends.
+        currentCoroutineContext()[CurrentJob]?.let(queue::beginActing)
     }
 
     private inline fun leave(wait: () -> Unit) {

@@ -3,7 +3,6 @@ package ponos
 import kotlinx.coroutines.CoroutineScope
 import kotlinx.coroutines.CoroutineStart
 import kotlinx.coroutines.Dispatchers
-import kotlinx.coroutines.ExperimentalCoroutinesApi
 import kotlinx.coroutines.Job
 import kotlinx.coroutines.SupervisorJob
 import kotlinx.coroutines.cancel
@@ -20,9 +19,11 @@ import kotlin.coroutines.EmptyCoroutineContext
 /** The core keeps no more of a failure than this many characters. */
 private const val MAX_FAILURE = 16_384
 
-/** The core limits how many handlers run. Each may block a thread, so the 64 of `Dispatchers.IO` are too few. */
-@OptIn(ExperimentalCoroutinesApi::class) // stable from coroutines 1.9 on
-internal val handlerThreads: CoroutineContext = Dispatchers.IO.limitedParallelism(100_000)
+/** An unconfined handler would begin on the thread of the loop, and might block that. */
+private fun withDispatcher(context: CoroutineContext): CoroutineContext = when (context[ContinuationInterceptor]) {
+    null, Dispatchers.Unconfined -> context + HandlerDispatcher
+    else -> context
+}
 
 /** Starts a coroutine for each task or event, cancels it when the core says so, and reports how it has ended. */
 private class HandlerLoop<G>(
@@ -32,7 +33,7 @@ private class HandlerLoop<G>(
     private val name: (G) -> String,
     private val handler: suspend (G) -> ByteArray?,
 ) {
-    private val handlers: CoroutineScope = CoroutineScope(handlerThreads + context + SupervisorJob())
+    private val handlers: CoroutineScope = CoroutineScope(withDispatcher(context) + SupervisorJob())
     private val running: MutableMap<Long, Job> = HashMap()
     private val ended: ConcurrentLinkedQueue<CallEnd> = ConcurrentLinkedQueue()
     private val news: Channel<Unit> = Channel(Channel.CONFLATED)

@@ -46,6 +46,28 @@ fn a_call_that_a_replay_skips_keeps_its_turn_before_a_semaphore() {
 }
 
 #[test]
+fn a_branch_does_not_take_the_turn_of_an_equal_call_of_another() {
+    async fn order(job: Job, world: World) -> Result<()> {
+        let alone = async {
+            world.step(&job, "read").await?;
+            job.progress("working").await?;
+            world.step(&job, "write").await.map(drop)
+        };
+        let in_company = async |name: &str| {
+            job.sleep(name, seconds(1)).await?;
+            job.progress("working").await
+        };
+        tokio::try_join!(alone, in_company("a"), in_company("b"))?;
+        first_code(job, world).await
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let effects = effects_through_a_replay(&client.pool("p").await?, order).await?;
+        assert_eq!(effects, ["read", "write", "charge", "ship"]);
+        Ok(())
+    });
+}
+
+#[test]
 fn a_replay_does_not_wait_for_the_calls_inside_parallel_steps() {
     async fn order(job: Job, world: World) -> Result<()> {
         let upload = async |name: &str| {

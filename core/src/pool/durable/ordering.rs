@@ -11,6 +11,7 @@ use ponos_macros::boxed;
 use ponos_model::error::{Result, quoted};
 use ponos_model::handler::call::must_stop;
 use ponos_pool_model::pool::checkpoint::Stored;
+use ponos_pool_model::pool::durable::journal::Journal;
 use ponos_pool_model::pool::durable::replay::events::{CallEnd, Delivery, Event};
 use ponos_pool_model::pool::durable::replay::{CallId, Next, PASS_OVER_MS};
 use smol_str::SmolStr;
@@ -74,7 +75,7 @@ impl<'a> OpenCall<'a> {
     pub(super) fn end_at_once(&self, end: Delivery) {
         let mut journal = self.job.run.journal();
         journal.complete(self.state.id, end, self.job.engine_time());
-        journal.deliver(self.state.id);
+        self.job.note_delivery(&mut journal, self.state.id);
     }
 
     /// Waits until it is this call's turn to end in this way.
@@ -282,13 +283,20 @@ impl Job {
         }
         journal.complete(call, end, self.engine_time());
         if journal.next_delivery() == Next::Deliver(call) && !journal.has_lent_permit {
-            journal.deliver(call);
+            self.note_delivery(&mut journal, call);
             return None;
         }
         let (sender, delivery) = oneshot::channel();
         self.run.durable.deliveries.lock().insert(call, sender);
         self.run.durable.wakers.changed();
         Some(delivery)
+    }
+
+    fn note_delivery(&self, journal: &mut Journal, call: CallId) {
+        if self.is_workflow() && !self.has_event_loop() {
+            journal.replay.log_rivals(call);
+        }
+        journal.deliver(call);
     }
 
     fn withdraw(&self, call: CallId) {
@@ -338,7 +346,7 @@ impl Job {
             if journal.next_delivery() != Next::Deliver(call) {
                 return;
             }
-            journal.deliver(call);
+            self.note_delivery(&mut journal, call);
             self.run.durable.deliveries.lock().remove(&call)
         };
         let (receipt, picked_up) = oneshot::channel();
@@ -362,7 +370,7 @@ impl Job {
         }
         if self.is_workflow() && self.run.journal().replay.missing_call().is_some() {
             let mut journal = self.run.journal();
-            if journal.waive_losers() {
+            if journal.end_standstill() {
                 return;
             }
             let last_begun = journal.replay.last_begun().clone();

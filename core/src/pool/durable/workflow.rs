@@ -70,7 +70,7 @@ impl Job {
             } else if still_ms < limit_ms {
                 self.tick().await;
                 still_ms += TICK_MS;
-            } else if self.run.journal().waive_losers() {
+            } else if self.run.journal().end_standstill() {
                 self.run.durable.wakers.order.notify_one();
                 still_ms = 0;
                 self.let_language_run().await;

@@ -12,6 +12,7 @@ mod failures;
 mod lines;
 pub mod markers;
 mod new_work;
+mod rivals;
 #[cfg(test)]
 mod tests;
 mod turns;
@@ -120,6 +121,7 @@ pub struct Replay {
     new_work: new_work::NewWork,
     turns: turns::Turns,
     beginnings: beginnings::Beginnings,
+    rivals: rivals::Rivals,
 }
 
 impl Replay {
@@ -176,6 +178,7 @@ impl Replay {
             replay.log_repair(start, checkpoints);
         }
         replay.load_beginnings(checkpoints);
+        replay.load_rivals();
         for (name, Stored { checkpoint, .. }) in checkpoints {
             if !replay.recorded.contains_key(name) && may_be_awaited(checkpoint) {
                 replay.arrive(name, checkpoint);
@@ -239,6 +242,7 @@ impl Replay {
     pub fn note_call(&mut self, name: &str) {
         self.last_begun = name.into();
         self.begun.insert(name.into());
+        self.rivals.remove(name);
         self.failures.go_on();
         self.pass_lines();
     }
@@ -356,6 +360,7 @@ impl Replay {
     /// No outcome waits for the beginning of this call any more.
     pub fn waive_beginning(&mut self, name: &SmolStr) {
         self.begun.insert(name.clone());
+        self.rivals.remove(name);
     }
 
     /// Whether an earlier run has got an end of a call with this name, which this run has not asked for yet.
@@ -391,7 +396,7 @@ impl Replay {
         match (Rank::Recorded { number }).cmp(rank) {
             std::cmp::Ordering::Less => Some(name),
             std::cmp::Ordering::Equal if !after.is_empty() && !self.begun.contains(after) => Some(after),
-            _ => None,
+            _ => self.rivals.missing_before(*rank),
         }
     }
 
@@ -410,6 +415,7 @@ impl Replay {
     }
 
     fn require_nothing(&mut self) {
+        self.rivals.remove_all();
         let required = std::mem::take(&mut self.required);
         self.optional.extend(required.into_iter().map(|(number, name)| (Rank::Recorded { number }, name)));
     }

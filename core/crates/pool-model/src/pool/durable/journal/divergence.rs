@@ -113,7 +113,7 @@ impl Journal {
     pub fn pass_over_earlier_calls(&mut self) -> bool {
         let is_waiting = self.lacks_earlier_call();
         if is_waiting {
-            self.path.expects_earlier_calls = self.waive_losers();
+            self.path.expects_earlier_calls = self.end_standstill();
         }
         is_waiting
     }
@@ -186,6 +186,11 @@ impl Journal {
         if self.path.cancelled_calls.insert(name.into()) {
             self.replay.log(Marker::CancelledCall(name.into()).event());
         }
+    }
+
+    /// Tries what may let a replay go on that has stood still for too long. If this returns false, it has diverged.
+    pub fn end_standstill(&mut self) -> bool {
+        self.replay.release_turns() || (self.replay.waive_rivals() | self.waive_losers())
     }
 
     /// No longer requires the calls that an earlier run has cancelled. A replay has the winner of a race at once, and may cancel the

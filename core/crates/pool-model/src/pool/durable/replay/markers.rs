@@ -26,6 +26,8 @@ pub enum Marker {
     NewWay(SmolStr),
     /// A workflow has begun this step after so many deliveries, so a replay has to begin it too.
     Begun(SmolStr, u64),
+    /// This call was open after so many deliveries, so a replay makes it before it gets the next one.
+    Open(SmolStr, u64),
 }
 
 impl Marker {
@@ -42,9 +44,10 @@ impl Marker {
             "cancelled call" => fields.next().map(|name| Self::CancelledCall(name.into())),
             "unreadable" => fields.next().map(|name| Self::Unreadable(name.into())),
             "new way" => fields.next().map(|name| Self::NewWay(name.into())),
-            "begun" => {
+            kind @ ("begun" | "open") => {
                 let deliveries = fields.next()?.parse().ok()?;
-                Some(Self::Begun(fields.collect::<Vec<_>>().join("\0").into(), deliveries))
+                let marker = if kind == "begun" { Self::Begun } else { Self::Open };
+                Some(marker(fields.collect::<Vec<_>>().join("\0").into(), deliveries))
             }
             _ => None,
         }
@@ -64,6 +67,7 @@ impl Marker {
             Self::Unreadable(name) => format_smolstr!("\0unreadable\0{name}"),
             Self::NewWay(name) => format_smolstr!("\0new way\0{name}"),
             Self::Begun(name, deliveries) => format_smolstr!("\0begun\0{deliveries}\0{name}"),
+            Self::Open(name, deliveries) => format_smolstr!("\0open\0{deliveries}\0{name}"),
         })
     }
 }

@@ -189,3 +189,75 @@ fn a_branch_between_the_start_of_its_child_and_the_wait_for_it_does_not_overtake
     ask(&mut run, "child", 0);
     assert_eq!(run.next(), Next::Settle);
 }
+
+/// Two steps, and then a line of the log with company, so that its turn is recorded.
+fn task_with_a_turn() -> Task {
+    let (mut task, mut run) = <(Task, Replay)>::default();
+    task.step(&mut run, "read", CallEnd::Outcome);
+    task.step(&mut run, "write", CallEnd::Outcome);
+    run.begin_turn("another line");
+    let call = log_line(&mut run).unwrap();
+    assert_eq!(deliveries(&mut run), [call]);
+    task.store(&mut run);
+    task
+}
+
+fn log_line(run: &mut Replay) -> Option<CallId> {
+    let turn = run.begin_turn("line");
+    let call = run.end_turn(&turn, run.is_behind())?;
+    run.complete(call, 0, |_| {});
+    Some(call)
+}
+
+#[test]
+fn a_turn_is_not_taken_by_an_equal_call_that_begins_earlier() {
+    let mut run = task_with_a_turn().run();
+    for name in ["read", "write"] {
+        assert_eq!(log_line(&mut run), None);
+        let call = ask(&mut run, name, 0);
+        assert_eq!(deliveries(&mut run), [call]);
+    }
+    assert!(log_line(&mut run).is_some());
+}
+
+#[test]
+fn a_turn_that_holds_up_its_replay_is_released() {
+    let (mut task, mut run) = <(Task, Replay)>::default();
+    let turn = run.begin_turn("line");
+    task.step(&mut run, "write", CallEnd::Outcome);
+    let call = run.end_turn(&turn, false).unwrap();
+    run.complete(call, 0, |_| {});
+    deliveries(&mut run);
+    task.store(&mut run);
+
+    let mut run = task.run();
+    let call = log_line(&mut run).unwrap();
+    assert_eq!(run.missing_call().unwrap(), "write");
+    assert!(run.release_turns());
+    assert!(!run.release_turns());
+    assert_eq!(deliveries(&mut run), [call]);
+}
+
+#[test]
+fn the_winner_of_a_race_of_threads_waits_for_each_rival() {
+    let (mut task, mut run) = <(Task, Replay)>::default();
+    let calls = ["slow", "slower", "winner"].map(|name| (run.begin(name).0, name));
+    for (call, name) in calls.into_iter().rev() {
+        run.log_rivals(call);
+        task.end(&mut run, call, name, CallEnd::Outcome);
+    }
+    task.store(&mut run);
+    let mut run = task.run();
+    let winner = ask(&mut run, "winner", 0);
+    for rival in ["slow", "slower"] {
+        assert_eq!(run.missing_call().unwrap(), rival);
+        run.begin(rival);
+    }
+    assert_eq!(run.next(), Next::Deliver(winner));
+    assert!(!run.waive_rivals());
+
+    let mut run = task.run();
+    let winner = ask(&mut run, "winner", 0);
+    assert!(run.waive_rivals());
+    assert_eq!(run.next(), Next::Deliver(winner));
+}
