@@ -155,6 +155,7 @@ impl Job {
             }
             self.note_time();
             let (id, recorded) = self.run.journal().begin_call(name);
+            self.log_rivals(&mut self.run.journal(), id);
             let call = OpenCall { job: self, state: CallState { id, began: time::now() } };
             self.run.durable.wakers.order.notify_one();
             match recorded {
@@ -293,10 +294,14 @@ impl Job {
     }
 
     fn note_delivery(&self, journal: &mut Journal, call: CallId) {
-        if self.is_workflow() && !self.has_event_loop() {
+        self.log_rivals(journal, call);
+        journal.deliver(call);
+    }
+
+    fn log_rivals(&self, journal: &mut Journal, call: CallId) {
+        if journal.replay.open_calls() > 1 && self.is_workflow() && !self.has_event_loop() {
             journal.replay.log_rivals(call);
         }
-        journal.deliver(call);
     }
 
     fn withdraw(&self, call: CallId) {

@@ -178,7 +178,7 @@ impl Replay {
             replay.log_repair(start, checkpoints);
         }
         replay.load_beginnings(checkpoints);
-        replay.load_rivals();
+        replay.load_rivals(checkpoints);
         for (name, Stored { checkpoint, .. }) in checkpoints {
             if !replay.recorded.contains_key(name) && may_be_awaited(checkpoint) {
                 replay.arrive(name, checkpoint);

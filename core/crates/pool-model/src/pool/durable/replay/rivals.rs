@@ -8,8 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use smol_str::SmolStr;
 
+use super::events::Event;
 use super::markers::Marker;
 use super::{CallId, Rank, Replay, is_turn};
+use crate::pool::checkpoint::Stored;
 
 #[derive(Debug, Default)]
 pub(super) struct Rivals {
@@ -17,7 +19,7 @@ pub(super) struct Rivals {
     logged: BTreeMap<SmolStr, u64>,
     /// Those of them that this run has to make and has not made, by that number.
     unasked: BTreeSet<(u64, SmolStr)>,
-    /// The newest call that was considered for the log.
+    /// The calls up to this one were considered for the log.
     last_seen: CallId,
 }
 
@@ -41,15 +43,22 @@ impl Rivals {
 }
 
 impl Replay {
-    pub(super) fn load_rivals(&mut self) {
+    pub(super) fn load_rivals(&mut self, checkpoints: &BTreeMap<SmolStr, Stored>) {
         let Rivals { logged, unasked, .. } = &mut self.rivals;
-        for marker in self.events.iter().filter_map(Marker::of) {
-            if let Marker::Begun(name, deliveries) | Marker::Open(name, deliveries) = marker {
-                logged.entry(name).or_insert(deliveries);
+        for event in &self.events {
+            match (event, Marker::of(event)) {
+                (_, Some(Marker::Begun(name, deliveries) | Marker::Open(name, deliveries))) => {
+                    logged.entry(name).or_insert(deliveries);
+                }
+                // The path from here on may not lead there.
+                (Event::PassedOver(_), _) => logged.clear(),
+                _ => {}
             }
         }
-        *unasked =
-            self.required.values().filter_map(|name| Some((*logged.get(name)?, name.clone()))).collect();
+        // A step that is cancelled just after its failure has a checkpoint, and no delivery.
+        let is_expected = |name: &SmolStr| self.recorded.contains_key(name) || checkpoints.contains_key(name);
+        let expected = logged.iter().filter(|(name, _)| is_expected(name));
+        *unasked = expected.map(|(name, deliveries)| (*deliveries, name.clone())).collect();
     }
 
     /// No longer waits for rivals: they may be behind a semaphore that the winner holds. Returns whether an outcome has waited.
@@ -62,12 +71,13 @@ impl Replay {
         has_waited
     }
 
-    /// A workflow on threads is about to get the end of this call.
+    /// A workflow on threads has begun this call, or is about to get its end. By then, a step may be between two of its tries.
     pub fn log_rivals(&mut self, call: CallId) {
         if !self.open.get(&call).is_some_and(|open| open.delivery.number == 0 && !is_turn(&open.delivery)) {
             return;
         }
-        let last_seen = std::mem::replace(&mut self.rivals.last_seen, self.last_call);
+        let newest_other = self.last_call - u64::from(call == self.last_call);
+        let last_seen = std::mem::replace(&mut self.rivals.last_seen, newest_other);
         for (_, open) in self.open.range(last_seen + 1..).filter(|(other, _)| **other != call) {
             let name = &open.delivery.name;
             let is_logged = self.rivals.logged.contains_key(name) || self.has_logged_beginning(name);

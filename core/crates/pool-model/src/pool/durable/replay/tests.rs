@@ -261,3 +261,20 @@ fn the_winner_of_a_race_of_threads_waits_for_each_rival() {
     assert!(run.waive_rivals());
     assert_eq!(run.next(), Next::Deliver(winner));
 }
+
+#[test]
+fn a_rival_that_is_cancelled_just_after_its_failure_is_waited_for() {
+    let (mut task, mut run) = <(Task, Replay)>::default();
+    let [loser, winner] = ["loser", "winner"].map(|name| {
+        let (call, _) = run.begin(name);
+        run.log_rivals(call);
+        call
+    });
+    task.put("loser", 0, Bytes::new());
+    run.withdraw(loser);
+    task.end(&mut run, winner, "winner", CallEnd::Outcome);
+    task.store(&mut run);
+    let mut run = task.run();
+    ask(&mut run, "winner", 0);
+    assert_eq!(run.missing_call().unwrap(), "loser");
+}
