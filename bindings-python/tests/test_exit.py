@@ -140,6 +140,8 @@ def test_nothing_of_it_is_a_warning(python):
         "import warnings; warnings.simplefilter('error')\n"
         "import asyncio, ponos\n"
         "async def main():\n"
+        # The debug mode also warns of each turn of the loop above 0.1 s, which a busy machine causes.
+        "    asyncio.get_running_loop().slow_callback_duration = 60\n"
         "    async with ponos.open('memory://') as client:\n"
         "        m = await client.map('m')\n"
         "        await m.set('k', b'v')\n"
