@@ -101,7 +101,7 @@ func TestAValueThatIsSlowToDecodeWinsItsRaceAgain(t *testing.T) {
 	}
 }
 
-// heldThread wants to run, and gets a processor when it was asked so many times for its time.
+// heldThread is a fake of a starved thread. It is runnable, and its CPU time stays zero until looksLeft counts down to zero.
 type heldThread struct{ looksLeft atomic.Int32 }
 
 func (*heldThread) isRunnable() bool { return true }

@@ -26,7 +26,7 @@ pub enum Marker {
     NewWay(SmolStr),
     /// A workflow has begun this step after so many deliveries, so a replay has to begin it too.
     Begun(SmolStr, u64),
-    /// This call was open after so many deliveries, so a replay makes it before it gets the next one.
+    /// The name of a concurrent call, and the number of the last delivery when it was logged. A replay makes the call before the next delivery.
     Open(SmolStr, u64),
 }
 
