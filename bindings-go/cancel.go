@@ -17,12 +17,9 @@ func (h *handle) blameCancel(failure error) {
 	}
 }
 
-// namedCalls are the operations of a job whose first argument names a checkpoint.
-var namedCalls = []string{"job.once", "job.once_with", "job.sleep", "job.wait", "job.first", "job.start", "job.join", "job.join_called"}
-
 // skipCall reports a call whose context was done before it began. Its goroutine may have been quicker in an earlier run.
 func (h *handle) skipCall(op string, args []any) {
-	if slices.Contains(namedCalls, op) && len(args) > 0 {
+	if slices.Contains(operationsNamingCheckpoints, op) && len(args) > 0 {
 		tell(context.Background(), h, "job.skip_call", args[0])
 	}
 }

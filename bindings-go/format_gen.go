@@ -32,6 +32,19 @@ const (
 // How many decoded values are kept of a map at most: one more, and all are forgotten.
 const mostDecoded = 65536
 
+// The operations of a job whose first argument names a checkpoint.
+var operationsNamingCheckpoints = []string{
+	"job.sleep",
+	"job.wait",
+	"job.first",
+	"job.call",
+	"job.start",
+	"job.join",
+	"job.join_called",
+	"job.once_with",
+	"job.once",
+}
+
 type eventHead struct {
 	kind      byte
 	detail    byte

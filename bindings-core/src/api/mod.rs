@@ -53,6 +53,7 @@
 //! | | `reports_closed` | a status, which is "closed" where other calls fail |
 //! | | `adds_work` | gives a pool work, so a program that ends waits for it, or warns |
 //! | | `suspends` | a durable wait, whose first argument is its name: the binding reports the branches around it, and notes its error |
+//! | | `names_checkpoint` | its first argument names a checkpoint: Go and Kotlin report a call that is cancelled before it begins |
 //! | | `middleware` | its handlers run inside the middleware of the object |
 //! | | `basis_of = "once"` | the object gets this composite method, whose code is in the templates |
 //! | | `kotlin_last = "lease"` | options that a release lacked, oldest first: they follow its parameters, which keep their positions |

@@ -58,7 +58,7 @@ impl Job {
     /// it holds no worker, and afterwards the handler is called again from its top.
     ///
     /// *Cost*: one round trip; none if it is stored.
-    #[cfg_attr(apigen, suspends)]
+    #[cfg_attr(apigen, names_checkpoint, suspends)]
     pub async fn sleep(self, name: String, origin: Origin, time: Duration) -> Result<()> {
         self.0.job_outside_steps(origin, &name)?.sleep(&name, time).await
     }
@@ -67,7 +67,7 @@ impl Job {
     /// Meanwhile the task is suspended, as in `sleep`.
     ///
     /// *Consistency*: all runs get the same outcome. *Cost*: one round trip, and one more for a time-out.
-    #[cfg_attr(apigen, from_handler, lookup, suspends)]
+    #[cfg_attr(apigen, from_handler, lookup, names_checkpoint, suspends)]
     pub async fn wait(self, name: String, origin: Origin, options: SignalOptions) -> Result<Option<Value>> {
         self.0.job_outside_steps(origin, &name)?.wait(&name, options.timeout).await
     }
@@ -76,7 +76,7 @@ impl Job {
     /// are signals, or children of `start`. The call that waits for that checkpoint then returns its value at once.
     ///
     /// *Consistency*: all runs get the same name. *Cost*: three round trips; none if it is stored.
-    #[cfg_attr(apigen, suspends)]
+    #[cfg_attr(apigen, names_checkpoint, suspends)]
     pub async fn first(
         self,
         name: String,
@@ -95,7 +95,7 @@ impl Job {
     /// Adds a child task, once for all runs, and returns its result: `start`, and then `join`.
     ///
     /// *Errors*: those of both. *Cost*: two round trips; none if it is stored.
-    #[cfg_attr(apigen, from_handler, suspends, by_hand = "go")]
+    #[cfg_attr(apigen, from_handler, names_checkpoint, suspends, by_hand = "go")]
     pub async fn call(
         self,
         name: String,
@@ -118,6 +118,7 @@ impl Job {
     ///
     /// *Errors*: those of the pool's `enqueue`, where each run gets a `Conflict` again; `Invalid` for a child with the key of this task.
     /// *Cost*: one round trip; none if it is stored.
+    #[cfg_attr(apigen, names_checkpoint)]
     pub async fn start(
         self,
         name: String,
@@ -138,7 +139,7 @@ impl Job {
     ///
     /// *Errors*: `Conflict` if the child is a dead letter, or was cancelled or deleted; `Timeout` if the `timeout` is over first: the child goes on, and
     /// can be joined again. Each run gets the same error. *Cost*: one round trip, and two more with a time-out; none if it is stored.
-    #[cfg_attr(apigen, from_handler, suspends, by_hand = "go")]
+    #[cfg_attr(apigen, from_handler, names_checkpoint, suspends, by_hand = "go")]
     pub async fn join(self, name: String, origin: Origin, options: SignalOptions) -> Result<Option<Value>> {
         let job = self.0.job_outside_steps(origin, &name)?;
         let result = job.join_child(&name, options.timeout, false).await;
@@ -148,7 +149,7 @@ impl Job {
 
     /// The second half of `call`, for a language that runs middleware around the first.
     #[doc(hidden)]
-    #[cfg_attr(apigen, suspends)]
+    #[cfg_attr(apigen, names_checkpoint, suspends)]
     pub async fn join_called(
         self,
         name: String,
@@ -165,6 +166,7 @@ impl Job {
     /// the task runs. The pool and all maps and streams of the step have to be in one scope.
     ///
     /// *Errors*: `Conflict` if a condition of the step does not hold: each run gets that. *Cost*: one round trip; none if it is stored.
+    #[cfg_attr(apigen, names_checkpoint)]
     pub async fn once_with(self, name: String, origin: Origin, step: Step) -> Result<()> {
         self.0.job_outside_steps(origin, &name)?.once_with(&name, step.0).await
     }
@@ -173,6 +175,7 @@ impl Job {
     /// stored result; or "raise" the error of an earlier run. Behind "run" comes the origin for the calls of the function. Behind "raise" come the error's JSON, and the message of the conflict that
     /// stands for it if the language cannot read that.
     #[doc(hidden)]
+    #[cfg_attr(apigen, names_checkpoint)]
     pub async fn once(
         self,
         name: String,

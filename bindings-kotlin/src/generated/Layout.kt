@@ -44,6 +44,19 @@ internal val OPERATIONS_ADDING_WORK: Set<String> = setOf(
     "task.run_again",
 )
 
+/** The operations of a job whose first argument names a checkpoint. */
+internal val OPERATIONS_NAMING_CHECKPOINTS: Set<String> = setOf(
+    "job.sleep",
+    "job.wait",
+    "job.first",
+    "job.call",
+    "job.start",
+    "job.join",
+    "job.join_called",
+    "job.once_with",
+    "job.once",
+)
+
 internal class EventHead(bytes: ByteBuffer) {
     val kind: Int = bytes.get().toUByte().toInt()
     val detail: Int = bytes.get().toUByte().toInt()

@@ -16,11 +16,6 @@ private const val ANSWER_LARGE: Byte = 2
 /** Small, because each handler may have a thread. A larger call or answer gets a buffer of its own. */
 private const val THREAD_BYTES = 16 * 1024
 
-/** The calls that a replay has to make. Their first argument is the name. */
-private val NAMED_CALLS: Set<String> =
-    listOf("once", "once_with", "sleep", "wait", "first", "start", "call", "join", "join_called")
-        .mapTo(HashSet()) { "job.$it" }
-
 private val threadBuffer: ThreadLocal<NativeBuffer> = ThreadLocal.withInitial { NativeBuffer(THREAD_BYTES) }
 private val lastNumber: AtomicLong = AtomicLong()
 
@@ -75,7 +70,9 @@ internal class NativeCall(private val on: Handle, val operation: String, private
         val isToRun = operation == "job.once" && (value as? List<*>)?.firstOrNull() == "run"
         if (isToRun) on.now("job.abandon_once", arguments.first())
         // Its coroutine may have been quicker in an earlier run. The job may be closed by now.
-        if (late == null && operation in NAMED_CALLS) runCatching { on.now("job.skip_call", arguments.first()) }
+        if (late == null && operation in OPERATIONS_NAMING_CHECKPOINTS) {
+            runCatching { on.now("job.skip_call", arguments.first()) }
+        }
     }
 
     private fun submit(request: ByteBuffer, buffer: NativeBuffer): Boolean = keeping(this) {

@@ -21,7 +21,8 @@ pub(crate) fn attributes(surface: &Surface) -> Vec<String> {
     let parts = surface.objects.iter().flat_map(|object| object.parts.iter().chain(&object.conditions));
     let mut wrong: Vec<String> = parts.flat_map(|part| mistakes(&part.marks, &Vec::new())).collect();
     let mut allowed = simple(
-        "mapping direct iterates snapshot lookup accepts_encoded from_handler reports_closed middleware adds_work suspends",
+        "mapping direct iterates snapshot lookup accepts_encoded from_handler reports_closed middleware adds_work suspends \
+         names_checkpoint",
         "",
     );
     allowed.extend([by_hand(), ("basis_of", Takes::OneOf(composites::names()))]);

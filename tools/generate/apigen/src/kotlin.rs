@@ -25,7 +25,7 @@ pub(crate) fn files(surface: &Surface) -> Result<[(String, String); 3], String> 
     let all = Interface::new(surface)?;
     Ok([
         (format!("{FOLDER}/Classes.kt"), classes::classes(&all)?),
-        (format!("{FOLDER}/Layout.kt"), layout::layout(&surface.layout, &surface.adding_work())?),
+        (format!("{FOLDER}/Layout.kt"), layout::layout(surface)?),
         (format!("{FOLDER}/Records.kt"), records::records(&all)),
     ])
 }

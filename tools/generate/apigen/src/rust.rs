@@ -27,7 +27,8 @@ pub(crate) fn surface(surface: &Surface, root: &Path) -> Result<String, String> 
     }
     out.push_str("_ => return None,\n})\n}\n");
     out += "\n/// The operations that give a pool work.\n";
-    let _ = writeln!(out, "pub const OPERATIONS_ADDING_WORK: &[&str] = &[{}];", surface.adding_work());
+    let adding_work = surface.names_with("adds_work");
+    let _ = writeln!(out, "pub const OPERATIONS_ADDING_WORK: &[&str] = &[{adding_work}];");
     for (object, operation) in surface.operations() {
         begin(&mut out, object, operation);
     }

@@ -405,9 +405,9 @@ impl Surface {
         self.functions.iter().map(|operation| (None, operation)).chain(on_objects)
     }
 
-    /// The names of the operations that give a pool work, as the items of a list in any of the languages.
-    pub(crate) fn adding_work(&self) -> String {
-        let marked = self.operations().filter(|(_, operation)| operation.marks.has("adds_work"));
+    /// The names of the operations with this attribute, as the items of a list in any of the languages.
+    pub(crate) fn names_with(&self, attribute: &str) -> String {
+        let marked = self.operations().filter(|(_, operation)| operation.marks.has(attribute));
         marked.map(|(_, operation)| format!("    {:?},\n", operation.id)).collect()
     }
 }

@@ -18,6 +18,8 @@ pub(crate) fn format(surface: &Surface) -> Result<String, String> {
     let numbers: Vec<String> =
         numbers.iter().map(|(name, number)| format!("{} = {number}", is(name))).collect();
     out += &render!("go/format.go#numbers", numbers, docs, most);
+    let operations = surface.names_with("names_checkpoint");
+    out += &render!("go/format.go#naming_checkpoints", operations);
 
     heads.iter().try_for_each(|(name, fields)| head(&mut out, name, fields))?;
     through(Command::new("gofmt"), &out)

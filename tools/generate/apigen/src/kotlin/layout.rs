@@ -4,11 +4,11 @@ use minijinja::context;
 
 use super::each;
 use crate::docs::camel;
-use crate::layout::Layout;
-use crate::surface::Member;
+use crate::surface::{Member, Surface};
 use crate::template::render;
 
-pub(super) fn layout(layout: &Layout, adding_work: &str) -> Result<String, String> {
+pub(super) fn layout(surface: &Surface) -> Result<String, String> {
+    let layout = &surface.layout;
     let (ticket, _) = layout.sizes.get("TICKET").ok_or("layout.rs has no TICKET")?;
     let (read_ahead, _) = layout.sizes.get("READ_AHEAD").ok_or("layout.rs has no READ_AHEAD")?;
     let tags = each(&layout.numbers, |(name, number)| context! { name => name.clone(), number => *number });
@@ -16,5 +16,7 @@ pub(super) fn layout(layout: &Layout, adding_work: &str) -> Result<String, Strin
     let heads = each(&layout.heads, |(name, fields)| {
         context! { name => name.clone(), fields => each(&fields.0, field) }
     });
-    Ok(render!("kotlin/Layout.kt", tags, ticket, read_ahead, heads, adding_work))
+    let adding_work = surface.names_with("adds_work");
+    let naming_checkpoints = surface.names_with("names_checkpoint");
+    Ok(render!("kotlin/Layout.kt", tags, ticket, read_ahead, heads, adding_work, naming_checkpoints))
 }

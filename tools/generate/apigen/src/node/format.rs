@@ -19,7 +19,8 @@ pub(super) fn format(surface: &Surface) -> String {
         let _ = writeln!(out, "/** {docs} */\nexport const {name} = {size};\n");
     }
     out += "/** The operations that give a pool work. */\n";
-    let _ = writeln!(out, "export const OPERATIONS_ADDING_WORK = new Set([{}]);", surface.adding_work());
+    let adding_work = surface.names_with("adds_work");
+    let _ = writeln!(out, "export const OPERATIONS_ADDING_WORK = new Set([{adding_work}]);");
     out
 }
 
