@@ -31,7 +31,7 @@ const SHORT: u64 = 6;
 const LONG: u64 = 3_600_000;
 
 #[tokio::test]
-#[ignore = "make ci: it is slow"]
+#[ignore = "make ci-long: it is slow"]
 async fn the_scripts_decide_as_eval_does() -> Result<()> {
     let seed = std::env::var("PONOS_SEED").ok().and_then(|text| text.parse().ok()).unwrap_or(0x5eed);
     println!("PONOS_SEED={seed}");

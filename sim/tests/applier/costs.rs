@@ -44,6 +44,7 @@ fn a_task_reaches_any_idle_worker_in_four_round_trips_and_one_flush() {
 }
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn a_backlog_of_a_thousand_tenants_takes_few_fetches() {
     const BACKLOG_TASKS: usize = 6_000;
     for kinds in [1, 20] {

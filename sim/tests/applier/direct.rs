@@ -180,6 +180,7 @@ fn a_lost_answer_adds_no_second_task_after_the_first_is_deleted() {
 }
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn a_count_behind_a_large_transaction_has_the_acknowledged_task_or_fails() {
     for (size, is_committed_first) in [(12_000, true), (3_000, true), (12_000, false)] {
         simulate(1, async move |database| {

@@ -150,6 +150,7 @@ fn with_a_crash_at_each_checkpoint() {
 }
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn with_kills_and_a_frozen_worker() {
     let frozen = [(2_500, Fault::Silence(3, Which::All, 9_000))];
     assert!(

@@ -12,6 +12,7 @@ use tokio::time::{Instant, sleep};
 use super::{ALL_KINDS, PART_COUNT, Runs, fill, in_part, ms, open, running, tenants_in};
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn a_tenant_gets_its_share_however_many_others_are_in_its_part() {
     for (task_ms, kinds) in [(20, 1), (300, ALL_KINDS.len()), (5_000, 1)] {
         stage_on(Cluster, 1, 1, &[], async |net| {
@@ -49,6 +50,7 @@ fn a_tenant_gets_its_share_however_many_others_are_in_its_part() {
 }
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn the_parts_with_tasks_use_a_whole_limit() {
     let rate = |count| Limit { rate: Some(Rate { count, per: 1_000, burst: 1 }), ..Limit::default() };
     for (limit, per_second) in [(running(1), 5), (running(6), 30), (rate(4), 4), (rate(30), 30)] {
