@@ -157,10 +157,19 @@ def postgres_to_redis(release: Version, folder: Path) -> Iterator[str]:
         yield server.url
 
 
-def of(formats: tuple[int, ...], since: str) -> list[tuple[Version, Source]]:
-    """The sources of a story that holds for these formats of Redis, and for the releases from `since` on."""
+def opened(formats: tuple[int, ...], since: str) -> list[tuple[Version, Source]]:
+    """The sources that open a saved file as it is: for these formats of Redis, and for the releases from `since` on."""
     releases = fixture.releases(since)
-    with_sql = [release for release in releases if release in fixture.releases(FIRST_WITH_SQL)]
+    return [
+        *itertools.product(formats, [redis]),
+        *itertools.product(releases, [redis, export_on_redis, export_on_sqlite]),
+        *itertools.product(with_sql(releases), [sqlite, postgres]),
+    ]
+
+
+def moved(formats: tuple[int, ...], since: str) -> list[tuple[Version, Source]]:
+    """The sources that first move the same data to another engine, by an export of this version."""
+    releases = fixture.releases(since)
     moves = [
         redis_to_sqlite,
         redis_to_sqlite_and_back,
@@ -169,7 +178,11 @@ def of(formats: tuple[int, ...], since: str) -> list[tuple[Version, Source]]:
         redis_to_memory,
     ]
     return [
-        *itertools.product(formats, [redis, redis_to_sqlite]),
-        *itertools.product(releases, [redis, export_on_redis, export_on_sqlite, *moves]),
-        *itertools.product(with_sql, [sqlite, sqlite_to_redis, postgres, postgres_to_redis]),
+        *itertools.product(formats, [redis_to_sqlite]),
+        *itertools.product(releases, moves),
+        *itertools.product(with_sql(releases), [sqlite_to_redis, postgres_to_redis]),
     ]
+
+
+def with_sql(releases: list[str]) -> list[str]:
+    return [release for release in releases if release in fixture.releases(FIRST_WITH_SQL)]

@@ -14,6 +14,8 @@ import sources
 
 pytestmark = pytest.mark.tier("ci")
 
+WAYS = [sources.opened, pytest.param(sources.moved, marks=pytest.mark.tier("long"))]
+
 
 def on_saved_data(*formats, since="0.2.0"):
     """Runs a story on the saved data of these formats and of each release from `since` on, by each of the ways in `sources.py`.
@@ -35,10 +37,11 @@ def on_saved_data(*formats, since="0.2.0"):
                 for name, url in urls.items():
                     runs.create_task(run(name, url))
 
-        def test(tmp_path_factory):
+        @pytest.mark.parametrize("ways", WAYS)
+        def test(ways, tmp_path_factory):
             with contextlib.ExitStack() as engines:
                 urls = {}
-                for version, source in sources.of(formats, since):
+                for version, source in ways(formats, since):
                     engine = source(version, tmp_path_factory.mktemp("saved"))
                     urls[f"{version} ({source.__name__})"] = engines.enter_context(engine)
                 asyncio.run(run_all(urls))
