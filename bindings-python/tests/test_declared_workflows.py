@@ -328,3 +328,35 @@ def test_a_retried_workflow_does_not_take_a_task_that_has_reused_the_id_of_its_c
                 await task.result()
 
     run(story)
+
+
+def test_a_step_after_parallel_calls_is_required_although_it_was_interrupted():
+    """The test chooses the winner, as two timers after the offers would."""
+    booked, has_booked = [], asyncio.Event()
+
+    def order_with(winner):
+        async def book():
+            booked.append(winner)
+            if len(booked) == 1:
+                has_booked.set()
+                await asyncio.Event().wait()
+
+        async def order(job):
+            await asyncio.gather(job.once("ask hotel", lambda: None), job.once("ask inn", lambda: None))
+            await job.once(f"book {winner}", book)
+
+        return {"order": order}
+
+    async def story(_, pool):
+        async with pool.work(order_with("hotel"), defaults=WORKFLOW, grace=0.001):
+            task = await pool.enqueue("order", None)
+            await has_booked.wait()
+        async with pool.work(order_with("inn"), defaults=WORKFLOW):
+            stopped = await reaches(task, "diverged", "done")
+        assert (stopped.state, booked) == ("diverged", ["hotel"])
+        assert "book hotel" in stopped.error
+        async with pool.work(order_with("hotel"), defaults=WORKFLOW):
+            await task.result()
+
+    run(story)
+    assert booked == ["hotel", "hotel"]

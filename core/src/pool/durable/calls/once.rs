@@ -374,8 +374,7 @@ impl Job {
             None => {
                 self.check_total_size(name, 0)?;
                 if self.is_workflow() {
-                    let has_threads = !self.has_event_loop();
-                    self.run.journal().replay.log_beginning(name, has_threads);
+                    self.run.journal().replay.log_beginning(name);
                 }
             }
         }

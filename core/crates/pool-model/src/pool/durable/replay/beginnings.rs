@@ -1,7 +1,7 @@
 //! The steps that an earlier run has begun and not ended.
 //!
-//! A step has no checkpoint until it ends. So a replay could take another path after a crash, and both paths would have an effect. That
-//! needs no mistake in the code: a timer of the language has won against a call that is still open, or a slow thread changes the winner
+//! A step has no checkpoint until it ends. So a replay could take another path after a crash, and both paths would have an effect. A timer
+//! of the language may have won against a call that is still open. After parallel calls, a slow thread or a timer may change the winner
 //! of a race. In those two situations a workflow logs that it begins a step. That costs a write, which steps in a row save.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -48,8 +48,8 @@ impl Replay {
     }
 
     /// A workflow is about to run the function of an open call that has no checkpoint.
-    pub fn log_beginning(&mut self, name: &str, has_threads: bool) {
-        if self.open.len() > 1 || (has_threads && self.beginnings.may_have_raced) {
+    pub fn log_beginning(&mut self, name: &str) {
+        if self.open.len() > 1 || self.beginnings.may_have_raced {
             self.beginnings.logged.insert(name.into());
             self.events.push(Marker::Begun(name.into(), self.last_number).event());
         }
