@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { json, open, TaskCancelledError, text, typedJson } from "@ponos/ponos";
 
 const LIMIT = { timeout: 120_000 };
@@ -141,4 +142,31 @@ test("the steps of a workflow are judged by the retryIf of their worker", LIMIT,
   const defaults = { order: { workflow: true, retryAfterMs: 1 } };
   await pool.work({ order }, { defaults, retryIf: (error) => error.status >= 500, onError() {} });
   await assert.rejects((await pool.enqueue("order", null)).result(), /status 402/);
+});
+
+test("a step after a timer is required although it was interrupted", LIMIT, async (context) => {
+  const client = await open(`memory://${crypto.randomUUID()}`);
+  context.after(() => client.close());
+  const pool = await client.pool("p", { codec: json() });
+  const booked = [];
+  const booking = Promise.withResolvers();
+  function deploy(winner) {
+    async function order(job) {
+      await job.once("ask inn", () => null);
+      await sleep(50);
+      await job.once(`book ${winner}`, () => {
+        booked.push(winner);
+        booking.resolve();
+        return booked.length === 1 ? new Promise(() => {}) : null;
+      });
+    }
+    return pool.work({ order }, { defaults: { order: { workflow: true } }, graceMs: 1 });
+  }
+  const first = await deploy("hotel");
+  const task = await pool.enqueue("order", null);
+  await booking.promise;
+  await first.close();
+  await deploy("inn");
+  while (!["diverged", "done"].includes((await task.info()).state)) await sleep(50);
+  assert.deepEqual(booked, ["hotel"]);
 });

@@ -330,7 +330,17 @@ def test_a_retried_workflow_does_not_take_a_task_that_has_reused_the_id_of_its_c
     run(story)
 
 
-def test_a_step_after_parallel_calls_is_required_although_it_was_interrupted():
+async def ask_both(job):
+    await asyncio.gather(job.once("ask hotel", lambda: None), job.once("ask inn", lambda: None))
+
+
+async def ask_and_pause(job):
+    await job.once("ask inn", lambda: None)
+    await asyncio.sleep(0.05)
+
+
+@pytest.mark.parametrize("ask", [ask_both, ask_and_pause])
+def test_a_step_after_parallel_calls_or_a_pause_is_required_although_it_was_interrupted(ask):
     """The test chooses the winner, as two timers after the offers would."""
     booked, has_booked = [], asyncio.Event()
 
@@ -342,7 +352,7 @@ def test_a_step_after_parallel_calls_is_required_although_it_was_interrupted():
                 await asyncio.Event().wait()
 
         async def order(job):
-            await asyncio.gather(job.once("ask hotel", lambda: None), job.once("ask inn", lambda: None))
+            await ask(job)
             await job.once(f"book {winner}", book)
 
         return {"order": order}

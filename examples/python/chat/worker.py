@@ -14,6 +14,8 @@ MAX_ANSWER_TOKENS = 200
 # The estimate of a full call has to fit into the quota of one period, or `spend` fails.
 MAX_TEXT_BYTES = 300
 TEXTS_PER_CALL = 16
+# The budget counts tokens at `spend`, and the provider only when the request arrives.
+MAX_TRAVEL_SECONDS = 1
 
 # Output and results go with their task, so enough tasks have to be kept for the largest upload.
 app = ponos.App[Any](PONOS_URL, "chat", codec=ponos.json, keep_done=10_000)
@@ -21,7 +23,7 @@ app = ponos.App[Any](PONOS_URL, "chat", codec=ponos.json, keep_done=10_000)
 
 @app.on_start
 def set_budget() -> None:
-    app.open_sync().pool.limit_budget("tokens", rate=QUOTA_TOKENS, period=QUOTA_SECONDS)
+    app.open_sync().pool.limit_budget("tokens", rate=QUOTA_TOKENS, period=QUOTA_SECONDS + MAX_TRAVEL_SECONDS)
 
 
 @app.task(retries=3)

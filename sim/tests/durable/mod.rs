@@ -12,5 +12,6 @@ mod order;
 mod outcomes;
 mod program;
 mod scale;
+mod standstill;
 mod unfinished_steps;
 mod workflows;

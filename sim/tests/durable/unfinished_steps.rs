@@ -1,4 +1,4 @@
-//! Beside other calls or after a race, a replay has to begin the step that an earlier run has not ended.
+//! Beside other calls, after a race or after a pause, a replay has to begin the step that an earlier run has not ended.
 
 use futures_util::future::try_join;
 use ponos::pool::{Job, KindOptions, Pool, ResumeOptions, Task, TaskState};
@@ -234,6 +234,50 @@ fn the_loser_of_a_race_runs_again_if_its_forgotten_winner_is_slower_now() {
         sleep(seconds(60)).await;
         assert_eq!(world.effects(), ["offer", "other offer"]);
         assert_eq!(task.info().await?.state, TaskState::Waiting);
+        Ok(())
+    });
+}
+
+#[test]
+fn a_timer_that_a_replay_begins_earlier_does_not_lead_to_a_second_effect() {
+    /// No two calls are ever open. The hotel wins by half a second, and a replay saves the inn a whole one.
+    async fn order(job: Job, world: World) -> Result<Bytes> {
+        let inn = async {
+            world.step(&job, "ask inn").await?;
+            sleep(seconds(1)).await;
+            Ok::<_, Error>("book inn")
+        };
+        let winner = tokio::select! {
+            biased;
+            () = sleep(seconds(3) / 2) => "book hotel",
+            winner = inn => winner?,
+        };
+        endless_step(&job, &world, winner).await
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let task = interrupted(&pool, order).await?;
+        let _worker = world.deploy(&pool, order).await?;
+        assert_diverges(&task, ["begins \"book inn\"", "\"book hotel\""]).await?;
+        assert!(world.effects().is_empty());
+        Ok(())
+    });
+}
+
+#[test]
+fn a_step_in_a_row_is_not_required_also_if_an_earlier_one_has_followed_a_pause() {
+    async fn order(job: Job, world: World, is_replay: bool) -> Result<Bytes> {
+        world.step(&job, "ask").await?;
+        sleep(seconds(1)).await;
+        world.step(&job, "charge").await?;
+        if is_replay { world.step(&job, "ship v2").await } else { endless_step(&job, &world, "ship").await }
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let (pool, world) = (client.pool("p").await?, World::default());
+        let task = interrupted(&pool, |job, world| order(job, world, false)).await?;
+        let _worker = world.deploy(&pool, |job, world| order(job, world, true)).await?;
+        sleep(seconds(30)).await;
+        assert_eq!((task.info().await?.state, world.effects()), (TaskState::Done, vec!["ship v2".into()]));
         Ok(())
     });
 }

@@ -52,6 +52,7 @@ impl Job {
         let _no_suspension = self.work(name)?;
         let mut last_progress = None;
         let mut still_ms = 0;
+        let mut running_branch_ms = RUNNING_BRANCH_MS;
         loop {
             self.check_open()?;
             let (progress, limit_ms) = {
@@ -60,17 +61,21 @@ impl Job {
                     return Ok(());
                 }
                 let is_busy = journal.branches() == Branches::Running;
-                let limit_ms = journal.replay.catch_up_ms().max(if is_busy { RUNNING_BRANCH_MS } else { 0 });
+                let limit_ms = journal.replay.catch_up_ms().max(if is_busy { running_branch_ms } else { 0 });
                 // New calls and their ends are no progress: a wrong path may have any number of them.
                 (journal.calls_behind(), limit_ms)
             };
             if last_progress.replace(progress) != Some(progress) {
                 still_ms = 0;
+                running_branch_ms = RUNNING_BRANCH_MS;
                 self.let_language_run().await;
             } else if still_ms < limit_ms {
                 self.tick().await;
                 still_ms += TICK_MS;
             } else if self.run.journal().end_standstill() {
+                // A waived call is no progress, so a running branch does not get its time again.
+                last_progress = Some(self.run.journal().calls_behind());
+                running_branch_ms = 0;
                 self.run.durable.wakers.order.notify_one();
                 still_ms = 0;
                 self.let_language_run().await;
