@@ -331,7 +331,9 @@ def test_a_retried_workflow_does_not_take_a_task_that_has_reused_the_id_of_its_c
 
 
 async def ask_both(job):
-    await asyncio.gather(job.once("ask hotel", lambda: None), job.once("ask inn", lambda: None))
+    # Without it, the first step may end before the second begins. They would then be steps in a row.
+    both_run = asyncio.Barrier(2)
+    await asyncio.gather(job.once("ask hotel", both_run.wait), job.once("ask inn", both_run.wait))
 
 
 async def ask_and_pause(job):
