@@ -341,8 +341,12 @@ async def ask_and_pause(job):
     await asyncio.sleep(0.05)
 
 
-@pytest.mark.parametrize("ask", [ask_both, ask_and_pause])
-def test_a_step_after_parallel_calls_or_a_pause_is_required_although_it_was_interrupted(ask):
+async def ask_one(job):
+    await job.once("ask inn", lambda: None)
+
+
+@pytest.mark.parametrize("ask", [ask_one, ask_both, ask_and_pause])
+def test_a_step_is_required_although_it_was_interrupted(ask):
     """The test chooses the winner, as two timers after the offers would."""
     booked, has_booked = [], asyncio.Event()
 

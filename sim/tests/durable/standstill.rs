@@ -1,4 +1,4 @@
-//! How long a replay that lacks a call waits before it diverges.
+//! The divergence timeout of a replay.
 
 use ponos::pool::{Job, TaskState};
 use ponos::{Bytes, Result};
@@ -20,7 +20,8 @@ fn a_running_branch_gets_one_minute_also_if_the_loser_of_a_race_is_waived() {
         tokio::join!(other_branch, world.step(&job, "charge v2")).1
     }
     on_each_engine(0, async |[client, _], _| {
-        let (pool, world) = (client.pool("p").await?, World::default());
+        let pool = client.pool("p").await?;
+        let world = World::default();
         let worker = world.deploy(&pool, first_code).await?;
         let task = pool.enqueue("order", "").await?;
         sleep(seconds(30)).await;

@@ -1,4 +1,4 @@
-//! Beside other calls, after a race or after a pause, a replay has to begin the step that an earlier run has not ended.
+//! A replay has to begin the step that an earlier run has not ended.
 
 use futures_util::future::try_join;
 use ponos::pool::{Job, KindOptions, Pool, ResumeOptions, Task, TaskState};
@@ -7,11 +7,6 @@ use tokio::time::{sleep, timeout};
 
 use super::workflows::{World, assert_diverges};
 use crate::lifetimes::{on_each_engine, seconds};
-
-/// Both branches end. The tests change the code that follows, as another winner would.
-async fn race(job: &Job, world: &World) -> Result<()> {
-    try_join(world.step(job, "offer"), world.step(job, "offer too")).await.map(drop)
-}
 
 async fn endless_step(job: &Job, world: &World, name: &str) -> Result<Bytes> {
     job.once(name, async {
@@ -22,17 +17,17 @@ async fn endless_step(job: &Job, world: &World, name: &str) -> Result<Bytes> {
 }
 
 async fn hangs_in_shipping(job: Job, world: World) -> Result<Bytes> {
-    race(&job, &world).await?;
+    world.step(&job, "charge").await?;
     endless_step(&job, &world, "ship").await
 }
 
 async fn ships(job: Job, world: World) -> Result<Bytes> {
-    race(&job, &world).await?;
+    world.step(&job, "charge").await?;
     world.step(&job, "ship").await
 }
 
 async fn refunds(job: Job, world: World) -> Result<Bytes> {
-    race(&job, &world).await?;
+    world.step(&job, "charge").await?;
     world.step(&job, "refund").await
 }
 
@@ -51,7 +46,8 @@ where
 #[test]
 fn another_step_has_no_effect() {
     on_each_engine(0, async |[client, _], _| {
-        let (pool, world) = (client.pool("p").await?, World::default());
+        let pool = client.pool("p").await?;
+        let world = World::default();
         let task = interrupted(&pool, hangs_in_shipping).await?;
         let worker = world.deploy(&pool, refunds).await?;
         assert_diverges(&task, ["begins \"refund\"", "\"ship\""]).await?;
@@ -68,8 +64,9 @@ fn the_task_does_not_end_without_it() {
     on_each_engine(0, async |[client, _], _| {
         let pool = client.pool("p").await?;
         let task = interrupted(&pool, hangs_in_shipping).await?;
-        let _worker =
-            World::default().deploy(&pool, |job, world| async move { race(&job, &world).await }).await?;
+        let _worker = World::default()
+            .deploy(&pool, |job, world| async move { world.step(&job, "charge").await })
+            .await?;
         assert_diverges(&task, ["it ends", "\"ship\""]).await
     });
 }
@@ -81,7 +78,8 @@ fn an_operator_can_accept_the_other_step() {
         job.sleep("pause", seconds(600)).await
     }
     on_each_engine(0, async |[client, _], _| {
-        let (pool, world) = (client.pool("p").await?, World::default());
+        let pool = client.pool("p").await?;
+        let world = World::default();
         let task = interrupted(&pool, hangs_in_shipping).await?;
         let _worker = world.deploy(&pool, refunds_and_sleeps).await?;
         assert_diverges(&task, ["refund", "ship"]).await?;
@@ -98,7 +96,7 @@ fn an_operator_can_accept_the_other_step() {
 fn a_deploy_can_rename_it() {
     async fn renamed(job: Job, world: World) -> Result<Bytes> {
         job.rename("ship", "ship v2")?;
-        race(&job, &world).await?;
+        world.step(&job, "charge").await?;
         world.step(&job, "ship v2").await
     }
     on_each_engine(0, async |[client, _], _| {
@@ -118,7 +116,8 @@ fn a_step_that_an_operator_has_forgotten_is_not_required() {
         job.wait("delivered", None).await.map(Option::unwrap_or_default)
     }
     on_each_engine(0, async |[client, _], _| {
-        let (pool, world) = (client.pool("p").await?, World::default());
+        let pool = client.pool("p").await?;
+        let world = World::default();
         let task = interrupted(&pool, ships_and_waits).await?;
         task.resume_with(None, ResumeOptions::default().forget_from("ship")).await?;
         let _worker = world.deploy(&pool, refunds).await?;
@@ -133,7 +132,6 @@ fn a_later_outcome_waits_for_it_and_so_cannot_cancel_its_branch_too_early() {
     /// The first run goes on before the loser has ended, as in Go. In a replay that branch is slow.
     async fn order(job: Job, world: World, is_replay: bool) -> Result<Bytes> {
         let (job, world) = (&job, &world);
-        race(job, world).await?;
         let loser = async {
             if is_replay {
                 sleep(seconds(1)).await;
@@ -174,7 +172,8 @@ async fn approval(job: Job, world: World, hangs: bool) -> Result<Bytes> {
 #[test]
 fn a_timer_of_the_language_wins_again_although_the_signal_has_come_meanwhile() {
     on_each_engine(0, async |[client, _], _| {
-        let (pool, world) = (client.pool("p").await?, World::default());
+        let pool = client.pool("p").await?;
+        let world = World::default();
         let task = interrupted(&pool, |job, world| approval(job, world, true)).await?;
         task.signal("approved", "").await?;
         let _worker = world.deploy(&pool, |job, world| approval(job, world, false)).await?;
@@ -196,7 +195,8 @@ fn it_is_not_required_after_an_operator_has_forgotten_the_step_before_it() {
         both.await.map(|(packed, _)| packed)
     }
     on_each_engine(0, async |[client, _], _| {
-        let (pool, world) = (client.pool("p").await?, World::default());
+        let pool = client.pool("p").await?;
+        let world = World::default();
         let limited = KindOptions::default().workflow().retries(0).time_limit(seconds(5));
         let worker = World::default().deploy_with(&pool, limited, order).await?;
         let task = pool.enqueue("order", "").await?;
@@ -227,7 +227,8 @@ fn the_loser_of_a_race_runs_again_if_its_forgotten_winner_is_slower_now() {
         job.wait("delivered", None).await.map(Option::unwrap_or_default)
     }
     on_each_engine(0, async |[client, _], _| {
-        let (pool, world) = (client.pool("p").await?, World::default());
+        let pool = client.pool("p").await?;
+        let world = World::default();
         let task = interrupted(&pool, order).await?;
         task.resume_with(Some("slow".into()), ResumeOptions::default().forget("offer")).await?;
         let _worker = world.deploy(&pool, order).await?;
@@ -255,7 +256,8 @@ fn a_timer_that_a_replay_begins_earlier_does_not_lead_to_a_second_effect() {
         endless_step(&job, &world, winner).await
     }
     on_each_engine(0, async |[client, _], _| {
-        let (pool, world) = (client.pool("p").await?, World::default());
+        let pool = client.pool("p").await?;
+        let world = World::default();
         let task = interrupted(&pool, order).await?;
         let _worker = world.deploy(&pool, order).await?;
         assert_diverges(&task, ["begins \"book inn\"", "\"book hotel\""]).await?;
@@ -265,19 +267,34 @@ fn a_timer_that_a_replay_begins_earlier_does_not_lead_to_a_second_effect() {
 }
 
 #[test]
-fn a_step_in_a_row_is_not_required_also_if_an_earlier_one_has_followed_a_pause() {
-    async fn order(job: Job, world: World, is_replay: bool) -> Result<Bytes> {
-        world.step(&job, "ask").await?;
-        sleep(seconds(1)).await;
+fn the_first_step_of_a_task_is_required_too() {
+    on_each_engine(0, async |[client, _], _| {
+        let pool = client.pool("p").await?;
+        let world = World::default();
+        let task =
+            interrupted(&pool, |job, world| async move { endless_step(&job, &world, "ship").await }).await?;
+        let _worker =
+            world.deploy(&pool, |job, world| async move { world.step(&job, "refund").await }).await?;
+        assert_diverges(&task, ["begins \"refund\"", "\"ship\""]).await?;
+        assert!(world.effects().is_empty());
+        Ok(())
+    });
+}
+
+#[test]
+fn a_change_before_it_is_not_new() {
+    async fn changed(job: Job, world: World) -> Result<Bytes> {
         world.step(&job, "charge").await?;
-        if is_replay { world.step(&job, "ship v2").await } else { endless_step(&job, &world, "ship").await }
+        let step = if job.is_new("courier").await? { "call courier" } else { "ship" };
+        world.step(&job, step).await
     }
     on_each_engine(0, async |[client, _], _| {
-        let (pool, world) = (client.pool("p").await?, World::default());
-        let task = interrupted(&pool, |job, world| order(job, world, false)).await?;
-        let _worker = world.deploy(&pool, |job, world| order(job, world, true)).await?;
-        sleep(seconds(30)).await;
-        assert_eq!((task.info().await?.state, world.effects()), (TaskState::Done, vec!["ship v2".into()]));
+        let pool = client.pool("p").await?;
+        let world = World::default();
+        let task = interrupted(&pool, hangs_in_shipping).await?;
+        let _worker = world.deploy(&pool, changed).await?;
+        task.result().await?;
+        assert_eq!(world.effects(), ["ship"]);
         Ok(())
     });
 }

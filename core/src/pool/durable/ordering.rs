@@ -141,7 +141,7 @@ impl Job {
         self.run.journal().replay.note_time(running_ms);
     }
 
-    pub(super) fn running_ms(&self) -> u64 {
+    fn running_ms(&self) -> u64 {
         self.engine_time().saturating_sub(self.run.task.head.at)
     }
 
@@ -296,7 +296,6 @@ impl Job {
     fn note_delivery(&self, journal: &mut Journal, call: CallId) {
         self.log_rivals(journal, call);
         journal.deliver(call);
-        journal.replay.note_outcome_time(self.running_ms());
     }
 
     fn log_rivals(&self, journal: &mut Journal, call: CallId) {

@@ -261,10 +261,7 @@ impl Job {
         let mut journal = self.run.journal();
         let stored = journal.get(name)?.clone();
         // A binding reads the result of each `once` in this way.
-        if journal.replay.acknowledge(Some(name)) {
-            // The time in the queue of a busy language is no pause of the handler.
-            journal.replay.note_outcome_time(self.running_ms());
-        }
+        journal.replay.acknowledge(Some(name));
         if !is_workflow {
             journal.replay.move_cursor(name, &stored.value);
         }

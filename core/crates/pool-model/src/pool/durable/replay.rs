@@ -230,7 +230,6 @@ impl Replay {
     /// The handler begins a call so long after the start of its run. A timer of the language may have won a race against
     /// the open calls. In a replay that timer takes as long, and their outcomes have to wait for it.
     pub fn note_time(&mut self, running_ms: u64) {
-        self.beginnings.note_time(running_ms);
         let running_ms = running_ms.min(RUNNING_BRANCH_MS);
         if !self.open.is_empty() && running_ms > self.slowest_branch_ms.max(PASS_OVER_MS / 3) {
             // Rounded up, so that a long run logs it only a few times.
@@ -265,10 +264,11 @@ impl Replay {
         (self.last_call, recorded)
     }
 
-    /// The handler has taken the outcome of this name, or of any. Returns whether that is the last one, and was not taken yet.
-    pub fn acknowledge(&mut self, name: Option<&str>) -> bool {
-        let last = self.lone_delivery.as_mut().filter(|last| name.is_none_or(|name| name == last.name));
-        last.is_some_and(|last| !std::mem::replace(&mut last.is_taken, true))
+    /// The handler has taken the outcome of this name, or of any.
+    pub fn acknowledge(&mut self, name: Option<&str>) {
+        if let Some(last) = &mut self.lone_delivery {
+            last.is_taken |= name.is_none_or(|name| name == last.name);
+        }
     }
 
     /// The encoded number for the checkpoint of a function; empty if its position is not clear yet.
@@ -430,7 +430,6 @@ impl Replay {
         let predicted = self.predicted.filter(|(predicted, _)| *predicted == call).map(|(_, number)| number);
         let Some(mut delivery) = self.withdraw(call) else { return };
         self.is_unsettled = true;
-        self.beginnings.may_have_raced |= !self.open.is_empty();
         self.pass_turns(&delivery);
         if is_turn(&delivery) {
             return self.deliver_turn(delivery);

@@ -1,9 +1,7 @@
 //! The steps that an earlier run has begun and not ended.
 //!
-//! A step has no checkpoint until it ends. So a replay could take another path after a crash, and both paths would have an effect. A timer
-//! of the language may have won against a call that is still open. After parallel calls, a slow thread or a timer may change the winner
-//! of a race. And after a pause outside Ponos, a timer may fire at another place, because a replay has the earlier results at once.
-//! In those three situations a workflow logs that it begins a step. That costs a write, which steps in a row save.
+//! A step has no checkpoint until it ends, but may have its effect earlier. After a crash, a deploy, a timer or a slow thread could lead
+//! the replay to another step, and both would have an effect. So a workflow logs each step before it begins, at the cost of one write.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,41 +12,21 @@ use super::markers::Marker;
 use super::{Rank, Replay};
 use crate::pool::checkpoint::Stored;
 
-/// A handler that takes this long from an outcome to its next call may have waited for a timer of its language.
-const MIN_PAUSE_MS: u64 = 10;
-
 #[derive(Debug, Default)]
 pub(super) struct Beginnings {
-    /// When the handler has got its last outcome, counted from the start of the run.
-    last_outcome_ms: Option<u64>,
-    /// Whether it has paused outside Ponos since it has begun its last step.
-    has_paused: bool,
-    /// Whether a call has ended while another was open.
-    pub(super) may_have_raced: bool,
     /// The steps for which this run has logged a [`Marker::Begun`].
     logged: BTreeSet<SmolStr>,
     /// The steps of earlier runs, each with the number of deliveries before it.
     unfinished: BTreeMap<SmolStr, u64>,
 }
 
-impl Beginnings {
-    /// The handler begins a call so long after the start of its run.
-    pub(super) fn note_time(&mut self, running_ms: u64) {
-        self.has_paused |=
-            self.last_outcome_ms.is_some_and(|outcome_ms| running_ms >= outcome_ms + MIN_PAUSE_MS);
-    }
-}
-
 impl Replay {
     pub(super) fn load_beginnings(&mut self, checkpoints: &BTreeMap<SmolStr, Stored>) {
-        let Beginnings { may_have_raced, unfinished, .. } = &mut self.beginnings;
+        let unfinished = &mut self.beginnings.unfinished;
         for event in &self.events {
             match (event, Marker::of(event)) {
                 (Event::Delivered(delivery), _) => drop(unfinished.remove(&delivery.name)),
-                (_, Some(Marker::Begun(name, deliveries))) => {
-                    *may_have_raced = true;
-                    unfinished.insert(name, deliveries);
-                }
+                (_, Some(Marker::Begun(name, deliveries))) => drop(unfinished.insert(name, deliveries)),
                 // The path from here on may not lead there.
                 (Event::PassedOver(_), _) | (_, Some(Marker::Postponed)) => unfinished.clear(),
                 _ => {}
@@ -63,18 +41,10 @@ impl Replay {
         }
     }
 
-    /// The handler gets an outcome so long after the start of its run.
-    pub const fn note_outcome_time(&mut self, running_ms: u64) {
-        self.beginnings.last_outcome_ms = Some(running_ms);
-    }
-
     /// A workflow is about to run the function of an open call that has no checkpoint.
     pub fn log_beginning(&mut self, name: &str) {
-        let has_paused = std::mem::take(&mut self.beginnings.has_paused);
-        if self.open.len() > 1 || self.beginnings.may_have_raced || has_paused {
-            self.beginnings.logged.insert(name.into());
-            self.events.push(Marker::Begun(name.into(), self.last_number).event());
-        }
+        self.beginnings.logged.insert(name.into());
+        self.events.push(Marker::Begun(name.into(), self.last_number).event());
     }
 
     /// If so, its end has to be logged too. Otherwise the step would seem unfinished when an operator deletes its checkpoint.
