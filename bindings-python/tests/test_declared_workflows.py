@@ -376,3 +376,37 @@ def test_a_step_is_required_although_it_was_interrupted(ask):
 
     run(story)
     assert booked == ["hotel", "hotel"]
+
+
+def test_an_interrupted_step_runs_again_although_its_handler_ends_without_waiting_for_it():
+    shipments, has_failed = [], asyncio.Event()
+
+    async def ship():
+        shipments.append("begun")
+        if len(shipments) == 1:
+            await asyncio.Event().wait()
+        shipments.append("ended")
+
+    async def mail():
+        raise DeclinedError("no address")
+
+    async def order(job):
+        try:
+            await asyncio.gather(job.once("ship", ship), job.once("mail", mail, retries=0))
+        except DeclinedError:
+            has_failed.set()
+            if not is_second_run:
+                await asyncio.Event().wait()
+
+    async def story(_, pool):
+        nonlocal is_second_run
+        async with pool.work({"order": order}, defaults=WORKFLOW, grace=0.001):
+            task = await pool.enqueue("order", None)
+            await has_failed.wait()
+        is_second_run = True
+        async with pool.work({"order": order}, defaults=WORKFLOW):
+            await task.result()
+        assert shipments == ["begun", "begun", "ended"]
+
+    is_second_run = False
+    run(story)

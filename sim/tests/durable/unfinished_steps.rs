@@ -298,3 +298,66 @@ fn a_change_before_it_is_not_new() {
         Ok(())
     });
 }
+
+#[test]
+fn a_step_that_a_drain_has_kept_from_beginning_is_not_required() {
+    on_each_engine(0, async |[client, _], _| {
+        let pool = client.pool("p").await?;
+        let world = World::default();
+        let worker = world.deploy(&pool, ships).await?;
+        let task = pool.enqueue("order", "").await?;
+        sleep(seconds(1) / 2).await;
+        worker.close().await;
+        let _worker = world.deploy(&pool, refunds).await?;
+        sleep(seconds(30)).await;
+        assert_eq!(world.effects(), ["charge", "refund"], "{:?}", task.why().await);
+        Ok(())
+    });
+}
+
+#[test]
+fn it_keeps_its_earlier_name_after_it_has_got_the_cancel() {
+    async fn renamed(job: Job, world: World) -> Result<Bytes> {
+        job.rename("ship", "ship v2")?;
+        world.step(&job, "charge").await?;
+        let shipped = world.step(&job, "ship v2").await;
+        job.sleep("pause", seconds(600)).await?;
+        world.step(&job, "refund").await?;
+        shipped
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let pool = client.pool("p").await?;
+        let world = World::default();
+        let task = interrupted(&pool, hangs_in_shipping).await?;
+        task.cancel().await?;
+        let _worker = world.deploy(&pool, renamed).await?;
+        sleep(seconds(700)).await;
+        assert_eq!(world.effects(), ["refund"], "{:?}", task.why().await);
+        assert_eq!(task.info().await?.state, TaskState::Cancelled);
+        Ok(())
+    });
+}
+
+#[test]
+fn a_sleep_with_its_name_does_not_take_its_place() {
+    async fn sleeps(job: Job, world: World) -> Result<Bytes> {
+        world.step(&job, "charge").await?;
+        job.sleep("ship", seconds(1)).await?;
+        world.step(&job, "refund").await
+    }
+    on_each_engine(0, async |[client, _], _| {
+        let pool = client.pool("p").await?;
+        let world = World::default();
+        let task = interrupted(&pool, hangs_in_shipping).await?;
+        let _worker = world.deploy(&pool, sleeps).await?;
+        assert_diverges(&task, ["\"ship\" by sleep", "as a step"]).await?;
+        assert!(world.effects().is_empty());
+
+        let mut accepting = ResumeOptions::default();
+        accepting.accept_divergence = true;
+        task.resume_with(None, accepting).await?;
+        task.result().await?;
+        assert_eq!(world.effects(), ["refund"]);
+        Ok(())
+    });
+}

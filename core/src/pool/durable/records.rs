@@ -98,6 +98,7 @@ impl Job {
 
     /// A checkpoint as the run knows it. It is an error if another kind of call has made it.
     pub(super) fn known(&self, name: &str, kind: CheckpointKind) -> Result<Option<Stored>> {
+        self.check_unfinished_step(name, kind)?;
         let known = self.run.journal().get(name).cloned();
         match known.as_ref().map(|stored| stored.checkpoint.kind).filter(|stored| *stored != kind) {
             None => Ok(known),

@@ -222,7 +222,24 @@ impl Job {
             }
             journal.go_past_failures(name);
         }
+        if self.run.journal().replay.is_planned(name) {
+            return self.begin_logged_step(name, work).await;
+        }
         self.store_events().await?;
+        self.admit_step(name, work).await
+    }
+
+    /// A step counts as running once its beginning is logged, also by an earlier run. Then a drain or the end of the handler waits for it.
+    async fn begin_logged_step(&self, name: &str, work: Work) -> Result<Work> {
+        let is_unfinished = self.run.journal().replay.is_unfinished(name);
+        let work = if is_unfinished { work } else { self.admit_step(name, work).await? };
+        self.run.journal().replay.log_beginning(name);
+        self.store_events().await?;
+        self.check_wanted().map(|()| work)
+    }
+
+    /// Refuses a new step if the handler has to stop, and hands the task over if its worker drains.
+    async fn admit_step(&self, name: &str, work: Work) -> Result<Work> {
         if self.stop_reason() == Some(CancelLevel::Cancelled) && self.may_clean_up(name) {
             return self.check_unreturned().and_then(|()| self.check_run()).map(|()| work);
         }

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use ponos_macros::boxed;
 use ponos_model::error::{Result, excerpt, quoted};
 use ponos_pool_model::pool::NEVER;
-use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointState, StepFailure, Stored};
+use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, CheckpointState, StepFailure, Stored};
 use ponos_pool_model::pool::command::{Command, Record};
 use ponos_pool_model::pool::durable::idleness::{Branches, RUNNING_BRANCH_MS};
 use ponos_pool_model::pool::durable::replay::UNORDERED;
@@ -54,6 +54,9 @@ impl Job {
         let mut still_ms = 0;
         let mut running_branch_ms = RUNNING_BRANCH_MS;
         loop {
+            if self.run.journal().outlasts_handler(name) {
+                return Ok(());
+            }
             self.check_open()?;
             let (progress, limit_ms) = {
                 let journal = self.run.journal();
@@ -90,6 +93,20 @@ impl Job {
     pub(super) fn diverge_at(&self, action: &str) {
         let difference = self.run.journal().describe_divergence(action);
         self.run.diverge(difference);
+    }
+
+    /// Stops the run if this call takes the name of a step that an earlier run has not ended.
+    pub(super) fn check_unfinished_step(&self, name: &str, kind: CheckpointKind) -> Result<()> {
+        let is_replaced = kind != CheckpointKind::Once && self.run.journal().replay.is_unfinished(name);
+        if !is_replaced || !self.is_workflow() {
+            return Ok(());
+        }
+        self.run.diverge(format!(
+            "it makes {} by {}, but an earlier run has begun it as a step",
+            quoted(name),
+            kind.as_str()
+        ));
+        self.check_awake()
     }
 
     /// The handler says how it wants to end. That stops the run of a workflow at once.

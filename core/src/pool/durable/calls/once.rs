@@ -374,7 +374,7 @@ impl Job {
             None => {
                 self.check_total_size(name, 0)?;
                 if self.is_workflow() {
-                    self.run.journal().replay.log_beginning(name);
+                    self.run.journal().replay.plan_beginning(name);
                 }
             }
         }

@@ -8,7 +8,6 @@ use ponos_model::error::{Error, ErrorKind, Result, quoted};
 use ponos_model::hash;
 use ponos_pool_model::pool::checkpoint::{Checkpoint, CheckpointKind, Stored};
 use ponos_pool_model::pool::durable::replay::UNORDERED;
-use ponos_pool_model::pool::durable::replay::events::caught_name;
 use ponos_pool_model::pool::durable::replay::markers::Marker;
 use ponos_pool_model::pool::wire::Wire;
 use smol_str::SmolStr;
@@ -144,10 +143,7 @@ impl Job {
         }
         let names = self.names_of(name);
         let journal = self.run.journal();
-        let stored = names.iter().find(|name| {
-            journal.get(name).or_else(|| journal.get(&caught_name(name))).is_some()
-                || journal.replay.unfinished_steps().any(|step| step == *name)
-        });
+        let stored = names.iter().find(|name| journal.knows_call(name));
         stored.map_or_else(|| name.into(), |stored| stored.to_string().into())
     }
 }

@@ -190,6 +190,7 @@ impl Replay {
     /// No run has to make the calls of earlier ones any more.
     pub(super) fn leave_recorded_path(&mut self, checkpoints: &BTreeMap<SmolStr, Stored>) {
         self.log_repair(1, checkpoints);
+        self.forget_unfinished_steps();
         self.require_nothing();
     }
 

@@ -7,9 +7,9 @@ use smol_str::SmolStr;
 
 use super::{Journal, is_internal_signal};
 use crate::pool::checkpoint::{
-    Checkpoint, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Stored,
+    Checkpoint, CheckpointKind, CheckpointState, MAX_BYTES, MAX_CHECKPOINTS, Stored, start_name,
 };
-use crate::pool::durable::replay::events::{CallEnd, Delivery};
+use crate::pool::durable::replay::events::{CallEnd, Delivery, caught_name};
 use crate::pool::durable::replay::{CallId, UNORDERED};
 use crate::pool::wire::Wire;
 
@@ -41,6 +41,18 @@ impl Journal {
         }
         self.open_names.insert(name.into());
         self.replay.begin(name)
+    }
+
+    /// Whether any run has made a call with this name. One that was interrupted, by a crash or a cancel, has no checkpoint.
+    #[must_use]
+    pub fn knows_call(&self, name: &str) -> bool {
+        let is_cancelled = |name: &str| self.is_interrupted(name) || self.replay.has_recorded(name);
+        self.get(name).is_some()
+            || self.get(&caught_name(name)).is_some()
+            || self.replay.is_unfinished(name)
+            || self.replay.has_begun(name)
+            || is_cancelled(name)
+            || is_cancelled(&start_name(name))
     }
 
     /// A call can end in this way.

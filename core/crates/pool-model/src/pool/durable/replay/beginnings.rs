@@ -14,6 +14,8 @@ use crate::pool::checkpoint::Stored;
 
 #[derive(Debug, Default)]
 pub(super) struct Beginnings {
+    /// The steps that this run has called and not begun yet, each with the number of deliveries before its call.
+    planned: BTreeMap<SmolStr, u64>,
     /// The steps for which this run has logged a [`Marker::Begun`].
     logged: BTreeSet<SmolStr>,
     /// The steps of earlier runs, each with the number of deliveries before it.
@@ -41,19 +43,42 @@ impl Replay {
         }
     }
 
-    /// A workflow is about to run the function of an open call that has no checkpoint.
+    /// An operator has accepted another path.
+    pub(super) fn forget_unfinished_steps(&mut self) {
+        self.beginnings.unfinished.clear();
+    }
+
+    /// A workflow calls a step that has no checkpoint. Nothing is logged yet, because a drain may hand the task over first.
+    pub fn plan_beginning(&mut self, name: &str) {
+        self.beginnings.planned.insert(name.into(), self.last_number);
+    }
+
+    /// Whether this step has to log its beginning.
+    #[must_use]
+    pub fn is_planned(&self, name: &str) -> bool {
+        self.beginnings.planned.contains_key(name)
+    }
+
+    /// A planned step begins.
     pub fn log_beginning(&mut self, name: &str) {
-        self.beginnings.logged.insert(name.into());
-        self.events.push(Marker::Begun(name.into(), self.last_number).event());
+        let Some((name, deliveries)) = self.beginnings.planned.remove_entry(name) else { return };
+        self.events.push(Marker::Begun(name.clone(), deliveries).event());
+        self.beginnings.logged.insert(name);
+    }
+
+    /// Whether an earlier run has begun this step and not ended it.
+    #[must_use]
+    pub fn is_unfinished(&self, name: &str) -> bool {
+        self.beginnings.unfinished.contains_key(name)
     }
 
     /// If so, its end has to be logged too. Otherwise the step would seem unfinished when an operator deletes its checkpoint.
     pub(super) fn has_logged_beginning(&self, name: &str) -> bool {
-        self.beginnings.logged.contains(name) || self.beginnings.unfinished.contains_key(name)
+        self.beginnings.logged.contains(name) || self.is_unfinished(name)
     }
 
     /// The steps that an earlier run has begun and not ended.
-    pub fn unfinished_steps(&self) -> impl Iterator<Item = &SmolStr> {
+    pub(in crate::pool::durable) fn unfinished_steps(&self) -> impl Iterator<Item = &SmolStr> {
         self.beginnings.unfinished.keys()
     }
 
