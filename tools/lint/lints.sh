@@ -30,6 +30,8 @@ go_format() {
 go_vet() {
     # The driver of the scenarios is a module of its own: in a workspace it finds the one of this tree.
     export GOWORK=$PWD/target/verify/go.work
+    # With an empty cache, garbage collection would take much of the time.
+    export GOGC=400
     mkdir -p target/verify
     rm -f "$GOWORK"
     go work init ./bindings-go ./tests/programs/drivers/go

@@ -138,6 +138,7 @@ fn what_has_expired_goes_although_nobody_has_it_open() {
 }
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn a_stream_is_removed_in_whichever_millisecond_it_was_opened() {
     on_each_engine(0, async |[client, _], _| {
         let visit = async |number: u64| {

@@ -131,6 +131,7 @@ fn use_quota(seed: u64, parts: usize, kinds: &[&str]) {
 }
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn four_workers_use_the_quota_through_kills_and_shifting_costs() {
     use_quota(0, 1, &["ask"]);
 }

@@ -120,6 +120,7 @@ fn check_runs(runs: &Runs, seed: u64) {
 }
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn limits_and_keys_hold_and_no_part_starves() {
     let seeds = std::env::var("PONOS_PARTS_SEEDS").map_or(1, |count| count.parse().unwrap());
     for seed in 1..=seeds {

@@ -344,6 +344,7 @@ fn a_snapshot_does_not_bring_back_the_topics_of_an_earlier_group() {
 }
 
 #[test]
+#[ignore = "make ci-long: it is slow"]
 fn a_worker_sets_the_declared_schedules_again_that_the_server_has_lost() {
     for parts in [1, PART_COUNT] {
         stage_on(Cluster, 1, 1, &[(20_000, Fault::Flush)], async |net| {

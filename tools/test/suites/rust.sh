@@ -3,6 +3,10 @@
 
 rust_tests() { python3 -B tools/test/rust_tests.py "$@"; }
 
+# with_huge_pages COMMAND…: lets the allocators of rustc and gcc use huge pages, which saves page faults.
+# It is only for builds, because Redis reads the same variables, and tests measure memory.
+with_huge_pages() { MALLOC_CONF=thp:always,metadata_thp:always GLIBC_TUNABLES=glibc.malloc.hugetlb=1 "$@"; }
+
 # The tests that have PONOS_PRIMITIVE as a word in their path. The ring also has crates of its own.
 test_rust_primitive() {
     local filter="test(/(^|[:_])${PONOS_PRIMITIVE}s?([:_]|$)/)"
