@@ -54,8 +54,15 @@ impl Job {
         let mut still_ms = 0;
         let mut running_branch_ms = RUNNING_BRANCH_MS;
         loop {
-            if self.run.journal().outlasts_handler(name) {
-                return Ok(());
+            {
+                let mut journal = self.run.journal();
+                // An interrupted step counts as running, so it outlasts a handler that has ended on its recorded path.
+                if journal.has_returned() && journal.replay.is_unfinished(name) {
+                    journal.waive_losers();
+                    if journal.first_skipped().is_none() {
+                        return Ok(());
+                    }
+                }
             }
             self.check_open()?;
             let (progress, limit_ms) = {

@@ -173,15 +173,6 @@ impl Journal {
         })
     }
 
-    /// Whether the handler has ended on its recorded path, and this step was still running in an earlier run. It then runs again.
-    pub fn outlasts_handler(&mut self, step: &str) -> bool {
-        if !self.has_returned || !self.replay.is_unfinished(step) {
-            return false;
-        }
-        self.waive_losers();
-        self.first_skipped().is_none()
-    }
-
     /// The handler has cancelled a call before it began. An earlier run may have got further with it.
     pub fn skip_call(&mut self, name: &str) {
         for name in [name.into(), SmolStr::from(timeout_name(name, 1))] {
