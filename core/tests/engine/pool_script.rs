@@ -302,8 +302,9 @@ fn seeds() -> Range<u64> {
     setting("PONOS_SCRIPT_SEED", 0)..setting("PONOS_SCRIPT_SEEDS", 10)
 }
 
+/// Both forms have the same Lua source. So by default the script plays only two seeds, and `make ci-long` plays its others.
 fn compare_both_forms(next_step: fn(&mut Traffic) -> Vec<Command>, seeds: Range<u64>) -> Shortcuts {
-    compare(next_step, Form::Script, seeds.clone());
+    compare(next_step, Form::Script, seeds.start..setting("PONOS_SCRIPT_SEEDS", seeds.start + 2));
     compare(next_step, Form::Library, seeds)
 }
 

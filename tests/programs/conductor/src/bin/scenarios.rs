@@ -16,6 +16,7 @@ use ponos_tests::scenario::{self, File, Scenario};
 use ponos_tests::tier::Tier;
 
 const BINDINGS: [Language; 4] = [Language::Python, Language::Node, Language::Go, Language::Kotlin];
+const SQL_ENGINES: [Engine; 2] = [Engine::Postgres, Engine::Sqlite];
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Engine {
@@ -162,7 +163,7 @@ fn engines(language: Language, file: &File, scenario: &Scenario, mode: Mode) -> 
 }
 
 /// The bindings are generated from one description. So in `make ci` they take turns with the scenarios of a file,
-/// and each plays the others in `make ci-long`.
+/// and each plays the others in `make ci-long`. So do SQLite and Postgres, which run the same rules as memory.
 fn tier_of(language: Language, scenario: &Scenario, number: usize, engine: Engine, mode: Mode) -> Tier {
     if scenario.real_time {
         return Tier::Full;
@@ -178,6 +179,11 @@ fn tier_of(language: Language, scenario: &Scenario, number: usize, engine: Engin
     match engine {
         Engine::Memory | Engine::Redis if is_quick => Tier::Test,
         Engine::Sentinel | Engine::Cluster => Tier::Long,
+        Engine::Sqlite | Engine::Postgres
+            if is_quick && scenario.is_for("memory") && engine != SQL_ENGINES[number % SQL_ENGINES.len()] =>
+        {
+            Tier::Long
+        }
         _ if language == Language::Rust || language == BINDINGS[number % BINDINGS.len()] => Tier::Ci,
         _ => Tier::Long,
     }
